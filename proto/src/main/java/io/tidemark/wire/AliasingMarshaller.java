@@ -46,12 +46,6 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
                 .build();
     }
 
-    /** @deprecated use {@link #aliasing(MethodDescriptor)} for each method */
-    @Deprecated(since = "0.5.0")
-    public static ServerServiceDefinition aliasing(ServerServiceDefinition service) {
-        return mapMethods(service, method -> aliasing(method));
-    }
-
     static ServerServiceDefinition mapMethods(
             ServerServiceDefinition service, UnaryOperator<ServerMethodDefinition<?, ?>> change) {
         ServiceDescriptor stock = service.getServiceDescriptor();
@@ -66,10 +60,6 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(descriptor.build());
         methods.forEach(definition::addMethod);
         return definition.build();
-    }
-
-    private static <Q, R> ServerMethodDefinition<Q, R> aliasing(ServerMethodDefinition<Q, R> method) {
-        return ServerMethodDefinition.create(aliasing(method.getMethodDescriptor()), method.getServerCallHandler());
     }
 
     private static <M> MethodDescriptor.Marshaller<M> aliasing(MethodDescriptor.Marshaller<M> stock) {

@@ -23,16 +23,6 @@ public final class Catalog {
     private final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     private final Map<UUID, SortedMap<Integer, List<Timeline>>> partitions = new TreeMap<>();
 
-    /**
-     * Every partition of every topic needs at least one timeline.
-     *
-     * @deprecated use {@link #Catalog(long, Collection, Collection, List)}
-     */
-    @Deprecated(since = "0.5.0")
-    public Catalog(long listedMs, Collection<TopicHistory> topics, Collection<Timeline> timelines) {
-        this(listedMs, topics, timelines, List.of());
-    }
-
     /** A catalog that also knows of topics which its listings lack. */
     public Catalog(
             long listedMs, Collection<TopicHistory> topics, Collection<Timeline> timelines, List<MissedTopic> missed) {

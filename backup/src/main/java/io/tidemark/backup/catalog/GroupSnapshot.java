@@ -28,15 +28,6 @@ public record GroupSnapshot(List<Part> parts) {
             long lastArrivalMs,
             Map<String, String> offsets,
             @Nullable Long earlyCommitMs) {
-        /**
-         * Without a commit time from a clock that was ahead.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Part(int timelineId, long startOffset, long endOffset, long lastArrivalMs, Map<String, String> offsets) {
-            this(timelineId, startOffset, endOffset, lastArrivalMs, offsets, null);
-        }
 
         /** Whether this is the last chunk that the part covers. */
         public boolean endsWith(Chunk chunk) {

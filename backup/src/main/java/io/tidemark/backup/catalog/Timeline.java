@@ -149,44 +149,7 @@ public record Timeline(
             long sharedUntilMs,
             boolean forked,
             @Nullable List<Window> filteredTimes,
-            @Nullable Long lastLateMs) {
-        /**
-         * Without the times of a filter or of a late record.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Transactions(
-                long latenessMs,
-                Map<String, Long> pendingOffsets,
-                List<Window> misdated,
-                boolean filtered,
-                long sharedUntilMs,
-                boolean forked) {
-            this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, null, null);
-        }
-
-        /**
-         * Of a history that the source has not lost.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Transactions(
-                long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {
-            this(latenessMs, pendingOffsets, misdated, filtered, 0, false);
-        }
-
-        /**
-         * Of a backup of all topics.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Transactions(long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated) {
-            this(latenessMs, pendingOffsets, misdated, false);
-        }
-    }
+            @Nullable Long lastLateMs) {}
 
     public Timeline {
         gaps = List.copyOf(gaps);

@@ -34,17 +34,7 @@ public record TopicHistory(
             long seenMs,
             boolean deleted,
             TopicSettings settings,
-            @Nullable Window truncatedUnread) {
-        /**
-         * A version that does not follow a truncation.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Version(long seenMs, boolean deleted, TopicSettings settings) {
-            this(seenMs, deleted, settings, null);
-        }
-    }
+            @Nullable Window truncatedUnread) {}
 
     public TopicHistory {
         versions = List.copyOf(versions);

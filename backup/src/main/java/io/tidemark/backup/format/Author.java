@@ -24,15 +24,6 @@ public record Author(
         long committedMs,
         long intervalMs,
         @Nullable Cluster cluster) {
-    /**
-     * Without knowledge of the cluster.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public Author(Role role, UUID id, long epoch, long commit, int nextSequence, long committedMs, long intervalMs) {
-        this(role, id, epoch, commit, nextSequence, committedMs, intervalMs, null);
-    }
 
     /**
      * What a backup last saw of its cluster.

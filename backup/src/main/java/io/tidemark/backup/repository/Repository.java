@@ -190,18 +190,6 @@ public final class Repository {
         return logStarts(timeline -> timeMs);
     }
 
-    /**
-     * Reads only the index entries of some timelines.
-     *
-     * @param startMs records that the cluster had deleted by this time are not needed
-     * @param untilMs nor are those that arrived after this time, which is not before {@code startMs}
-     * @deprecated use {@link #select(Set, long, long, GroupSnapshot)}
-     */
-    @Deprecated(since = "0.5.0")
-    public Selection select(Set<Integer> timelineIds, long startMs, long untilMs) {
-        return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
-    }
-
     /** Also leaves out what a snapshot covers. The log start of such a timeline is then the end of its part. */
     public Selection select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
         return new Selection(this, timelineIds, startMs, untilMs, groups);

@@ -21,16 +21,6 @@ public record Verification(
         List<String> problems,
         List<Loss> losses,
         long unreadPacks) {
-    /**
-     * The result of reading every pack.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public Verification(
-            long objects, long bytes, long records, long badObjects, List<String> problems, List<Loss> losses) {
-        this(objects, bytes, records, badObjects, problems, losses, 0);
-    }
 
     /** Offsets {@code [startOffset, endOffset)} of a partition. */
     public record Loss(String topic, int partition, int timeline, long startOffset, long endOffset) {}

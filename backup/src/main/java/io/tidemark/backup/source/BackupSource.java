@@ -84,31 +84,6 @@ public interface BackupSource extends AutoCloseable {
                     false);
         }
 
-        /**
-         * Without a session.
-         *
-         * @deprecated use {@link #Records(List, long, long, long, long, long, long, ReadSession)}
-         */
-        @Deprecated(since = "0.5.0")
-        public Records(
-                List<ArrivedBatch> batches,
-                long logStartOffset,
-                long highWatermark,
-                long cleanedEndOffset,
-                long approximateEndOffset,
-                long completeUntilMs,
-                long compactedEndOffset) {
-            this(
-                    batches,
-                    logStartOffset,
-                    highWatermark,
-                    cleanedEndOffset,
-                    approximateEndOffset,
-                    completeUntilMs,
-                    compactedEndOffset,
-                    null);
-        }
-
         /** These records without the first batch. */
         public Records withoutFirst() {
             return new Records(

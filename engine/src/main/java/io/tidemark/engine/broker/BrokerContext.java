@@ -29,38 +29,6 @@ public record BrokerContext(
         EngineMetrics metrics,
         Clock clock,
         @Nullable TransactionRequests transactions) {
-    /**
-     * A context without transactions.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public BrokerContext(
-            NodeConfig config,
-            BrokerIdentity identity,
-            MetadataClient metadata,
-            DataPath dataPath,
-            TopicSettings topicSettings,
-            ProducerIds producerIds,
-            GroupRequests groups,
-            AdminBackend admin,
-            EventLoops loops,
-            EngineMetrics metrics,
-            Clock clock) {
-        this(
-                config,
-                identity,
-                metadata,
-                dataPath,
-                topicSettings,
-                producerIds,
-                groups,
-                admin,
-                loops,
-                metrics,
-                clock,
-                null);
-    }
 
     /** The operations on transactions, which every context of a broker has. */
     @Override

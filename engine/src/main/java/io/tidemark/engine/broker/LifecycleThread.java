@@ -71,17 +71,6 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
                 Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-lifecycle")));
     }
 
-    /**
-     * A lifecycle that has not started, on a given thread.
-     *
-     * @deprecated use {@link #LifecycleThread(LifecycleTimes, Function, Parts, ScheduledExecutorService)}
-     */
-    @Deprecated(since = "0.5.0")
-    public LifecycleThread(
-            LifecycleTimes times, RegisterBroker registration, Parts parts, ScheduledExecutorService thread) {
-        this(times, image -> registration, parts, thread);
-    }
-
     /** The same with a registration that is derived from the current image at each attempt. */
     public LifecycleThread(
             LifecycleTimes times,

@@ -60,12 +60,6 @@ public final class GroupCoordinator {
     private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
 
-    /** @deprecated use {@link #GroupCoordinator(int, GroupSettings, GroupTopics, GroupBudget)} */
-    @Deprecated(since = "0.5.0")
-    public GroupCoordinator(int leaderEpoch, GroupSettings settings, GroupTopics topics) {
-        this(leaderEpoch, settings, topics, new GroupBudget(Long.MAX_VALUE, 1));
-    }
-
     /** A coordinator that shares a budget with the others on its thread. It must be loaded first. */
     public GroupCoordinator(int leaderEpoch, GroupSettings settings, GroupTopics topics, GroupBudget budget) {
         this.firstLeaderEpoch = leaderEpoch;

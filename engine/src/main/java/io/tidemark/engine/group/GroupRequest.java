@@ -3,7 +3,6 @@ package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ShareStateCall;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -69,59 +68,7 @@ public sealed interface GroupRequest
             SortedMap<PartitionKey, CommittedOffset> offsets,
             SortedMap<PartitionKey, Long> replacesUpTo,
             SortedMap<PartitionKey, Integer> leaderEpochs)
-            implements GroupRequest {
-        /**
-         * A commit without leader epochs.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Commit(
-                String groupId,
-                String memberId,
-                String committerId,
-                int memberEpoch,
-                long sequence,
-                OptionalInt coordinatorEpoch,
-                SortedMap<PartitionKey, CommittedOffset> offsets,
-                SortedMap<PartitionKey, Long> replacesUpTo) {
-            this(
-                    groupId,
-                    memberId,
-                    committerId,
-                    memberEpoch,
-                    sequence,
-                    coordinatorEpoch,
-                    offsets,
-                    replacesUpTo,
-                    Collections.emptySortedMap());
-        }
-
-        /**
-         * A client's commit.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Commit(
-                String groupId,
-                String memberId,
-                String committerId,
-                int memberEpoch,
-                long sequence,
-                OptionalInt coordinatorEpoch,
-                SortedMap<PartitionKey, CommittedOffset> offsets) {
-            this(
-                    groupId,
-                    memberId,
-                    committerId,
-                    memberEpoch,
-                    sequence,
-                    coordinatorEpoch,
-                    offsets,
-                    Collections.emptySortedMap());
-        }
-    }
+            implements GroupRequest {}
 
     /**
      * Offsets that take effect if a transaction commits. All are accepted or none; answered with {@link GroupReply.Done}.

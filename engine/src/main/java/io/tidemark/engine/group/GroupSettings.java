@@ -25,21 +25,4 @@ public record GroupSettings(
                     + " ms must be longer than the heartbeat interval of " + heartbeatIntervalMs + " ms");
         }
     }
-
-    /**
-     * With the default settings of the classic protocol.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupSettings(
-            int sessionTimeoutMs, int heartbeatIntervalMs, long offsetsRetentionMs, int maxMembers, int maxBatchBytes) {
-        this(
-                sessionTimeoutMs,
-                heartbeatIntervalMs,
-                offsetsRetentionMs,
-                maxMembers,
-                maxBatchBytes,
-                ClassicSettings.DEFAULTS);
-    }
 }

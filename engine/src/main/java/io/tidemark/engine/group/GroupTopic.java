@@ -12,14 +12,4 @@ import java.util.UUID;
  * @param racks racks of each partition's replicas, by partition number
  * @param discarded whether only a subscription to its name gets it, and none to a regex
  */
-public record GroupTopic(UUID topicId, List<SortedSet<String>> racks, boolean discarded) {
-    /**
-     * A topic that is in use.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupTopic(UUID topicId, List<SortedSet<String>> racks) {
-        this(topicId, racks, false);
-    }
-}
+public record GroupTopic(UUID topicId, List<SortedSet<String>> racks, boolean discarded) {}

@@ -6,8 +6,6 @@ import io.tidemark.v1.LogFork;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -30,45 +28,6 @@ public record GroupTopics(
         SortedSet<String> moved,
         SortedMap<UUID, List<LogFork>> promotions) {
 
-    /**
-     * Topics of which none has moved.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupTopics(
-            SortedMap<String, GroupTopic> byName,
-            SortedSet<UUID> known,
-            SortedSet<UUID> held,
-            SortedMap<PartitionKey, Long> forks,
-            SortedMap<PartitionKey, Truncation> truncations) {
-        this(byName, known, held, forks, truncations, new TreeSet<>(), new TreeMap<>());
-    }
-
     /** A commit above the offset that is no later than the time refers to records that are gone. */
     public record Truncation(long offset, long timeMs) {}
-
-    /**
-     * Topics without truncations.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupTopics(
-            SortedMap<String, GroupTopic> byName,
-            SortedSet<UUID> known,
-            SortedSet<UUID> held,
-            SortedMap<PartitionKey, Long> forks) {
-        this(byName, known, held, forks, new TreeMap<>());
-    }
-
-    /**
-     * Topics without mirrors.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
-        this(byName, known, new TreeSet<>(), new TreeMap<>());
-    }
 }

@@ -58,17 +58,7 @@ public sealed interface KafkaGroupRequest extends GroupRequest {
             Identity caller,
             SortedMap<PartitionKey, CommittedOffset> offsets,
             boolean knowsMemberEpochs)
-            implements KafkaGroupRequest {
-        /**
-         * In the newest version.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public CommitOffsets(String groupId, Identity caller, SortedMap<PartitionKey, CommittedOffset> offsets) {
-            this(groupId, caller, offsets, true);
-        }
-    }
+            implements KafkaGroupRequest {}
 
     /**
      * ConsumerGroupHeartbeat (KIP-848). Answered with {@link GroupReply.Reconciled}.

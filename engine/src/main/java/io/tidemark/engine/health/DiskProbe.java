@@ -31,16 +31,6 @@ public final class DiskProbe {
         this.thread = Executors.newSingleThreadExecutor(threads);
     }
 
-    /**
-     * Starts one write. The caller starts the next only after this one is done.
-     *
-     * @deprecated use {@link #start(Runnable)}
-     */
-    @Deprecated(since = "0.5.0")
-    public Future<?> start() {
-        return start(() -> {});
-    }
-
     /** As {@link #start()}, after another check that may block on the disk. */
     public synchronized Future<?> start(Runnable check) {
         if (thread.isShutdown()) {

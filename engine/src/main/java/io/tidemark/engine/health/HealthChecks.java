@@ -44,20 +44,6 @@ public final class HealthChecks {
     private volatile HealthReport report = HealthReport.NONE;
     private volatile boolean isDiskFull;
 
-    /**
-     * Creates the checks of one broker.
-     *
-     * @param timeoutMs the wait after which a check fails; 0 disables all checks
-     * @param workers the workers that requests wait for
-     * @param diskProbe starts a write and an fsync in the data directory without blocking
-     * @deprecated use {@link #HealthChecks(int, long, List, Supplier, PeerProbe, NetworkLag)}
-     */
-    @Deprecated(since = "0.5.0")
-    public HealthChecks(
-            int brokerId, long timeoutMs, List<Progress> workers, Supplier<Future<?>> diskProbe, PeerProbe peerProbe) {
-        this(brokerId, timeoutMs, workers, diskProbe, peerProbe, new NetworkLag(List.of()));
-    }
-
     /** Also reports the broker as slow while its network threads lag, so that its peers' probes do not count against it. */
     public HealthChecks(
             int brokerId,

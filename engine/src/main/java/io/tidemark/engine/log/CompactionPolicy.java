@@ -52,48 +52,6 @@ public record CompactionPolicy(
                 null);
     }
 
-    /**
-     * A policy for a log without retention by time.
-     *
-     * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public CompactionPolicy(
-            long deleteRetentionMs,
-            double minDirtyShare,
-            int memoryBytes,
-            long bytesPerSecond,
-            long keepTombstonesFrom,
-            long minLagMs,
-            long maxLagMs) {
-        this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, keepTombstonesFrom, minLagMs, maxLagMs, -1);
-    }
-
-    /**
-     * A policy without lag limits.
-     *
-     * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public CompactionPolicy(
-            long deleteRetentionMs,
-            double minDirtyShare,
-            int memoryBytes,
-            long bytesPerSecond,
-            long keepTombstonesFrom) {
-        this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, keepTombstonesFrom, 0, Long.MAX_VALUE);
-    }
-
-    /**
-     * A policy under which tombstones expire by age alone.
-     *
-     * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public CompactionPolicy(long deleteRetentionMs, double minDirtyShare, int memoryBytes, long bytesPerSecond) {
-        this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, Long.MAX_VALUE);
-    }
-
     /** This policy, but keeping every tombstone at or above {@code offset}. */
     public CompactionPolicy keepingTombstonesFrom(long offset) {
         return new CompactionPolicy(

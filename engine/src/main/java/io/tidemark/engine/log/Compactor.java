@@ -53,28 +53,6 @@ public final class Compactor {
     private long nextHorizonMs = Long.MAX_VALUE;
 
     /**
-     * For one compaction.
-     *
-     * @param dirtyOffset the first offset that has not been compacted
-     * @param nowMs wall clock, milliseconds since 1970-01-01 UTC
-     * @deprecated use {@link #Compactor(CompactionPolicy, long, long, long, LogFold)}
-     */
-    @Deprecated(since = "0.5.0")
-    public Compactor(CompactionPolicy policy, long dirtyOffset, long nowMs) {
-        this(policy, dirtyOffset, Long.MAX_VALUE, nowMs);
-    }
-
-    /**
-     * For a compaction that ends at {@code upperOffset}: it takes no more memory than that many records need.
-     *
-     * @deprecated use {@link #Compactor(CompactionPolicy, long, long, long, LogFold)}
-     */
-    @Deprecated(since = "0.5.0")
-    public Compactor(CompactionPolicy policy, long dirtyOffset, long upperOffset, long nowMs) {
-        this(policy, dirtyOffset, upperOffset, nowMs, null);
-    }
-
-    /**
      * For a log with producer state.
      *
      * @param producers the state after a committed offset, at or above the batches that are filtered. If null, a producer

@@ -24,15 +24,6 @@ public final class DenseBatches {
     private long seenStamp = ArrivalStamp.NONE;
     private long expiredStamp = ArrivalStamp.NONE;
 
-    /**
-     * @param startOffset the first offset of the output
-     * @deprecated use {@link #DenseBatches(StampedSink, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public DenseBatches(long startOffset, Sink sink) {
-        this((batch, stamp) -> sink.add(batch), startOffset);
-    }
-
     /** Keeps arrival stamps. A placeholder gets the stamp of the last batch that it replaces. */
     public DenseBatches(StampedSink sink, long startOffset) {
         this.sink = sink;
@@ -40,28 +31,11 @@ public final class DenseBatches {
         this.seenEndOffset = startOffset;
     }
 
-    /** Takes the batches that follow each other without a gap. */
-    @FunctionalInterface
-    public interface Sink {
-        /** The next batch. */
-        void add(ByteBuffer batch) throws IOException;
-    }
-
     /** A {@link Sink} that also takes each batch's {@link ArrivalStamp}. */
     @FunctionalInterface
     public interface StampedSink {
         /** The next batch. */
         void add(ByteBuffer batch, long stamp) throws IOException;
-    }
-
-    /**
-     * A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it.
-     *
-     * @deprecated use {@link #keep(ByteBuffer, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public void keep(ByteBuffer batch) throws IOException {
-        keep(batch, ArrivalStamp.NONE);
     }
 
     /** As {@link #keep(ByteBuffer)}, with the batch's stamp. */
@@ -90,16 +64,6 @@ public final class DenseBatches {
         seenStamp = stamp;
         emittedEndOffset = RecordBatch.endOffset(batch);
         seenEndOffset = emittedEndOffset;
-    }
-
-    /**
-     * A batch of which nothing is left.
-     *
-     * @deprecated use {@link #drop(ByteBuffer, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public void drop(ByteBuffer batch) throws IOException {
-        drop(batch, ArrivalStamp.NONE);
     }
 
     /** As {@link #drop(ByteBuffer)}, with the batch's stamp. */

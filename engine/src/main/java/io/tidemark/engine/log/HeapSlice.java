@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
-import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.StampedBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -15,23 +14,6 @@ public final class HeapSlice implements LogSlice {
     private final int sizeBytes;
     private final long endOffset;
     private volatile boolean closed;
-
-    /**
-     * Wraps ordered batches, each between the position and limit of its buffer.
-     *
-     * @param sizeBytes the sum of their bytes
-     * @param endOffset offset after the last record; the requested offset when there is none
-     * @deprecated use {@link #HeapSlice(int, long, List)}
-     */
-    @Deprecated(since = "0.5.0")
-    public HeapSlice(List<ByteBuffer> buffers, int sizeBytes, long endOffset) {
-        this(
-                sizeBytes,
-                endOffset,
-                buffers.stream()
-                        .map(batch -> new StampedBatch(batch, ArrivalStamp.NONE))
-                        .toList());
-    }
 
     /** As the other constructor, with stamps. */
     public HeapSlice(int sizeBytes, long endOffset, List<StampedBatch> batches) {

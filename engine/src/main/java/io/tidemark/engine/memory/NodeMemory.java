@@ -33,36 +33,6 @@ public record NodeMemory(
         MemoryPool nodeReceive,
         MemoryPool responses,
         MemoryPool largeReceive) {
-    /**
-     * With a pool for large requests that is sized for the limits.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public NodeMemory(
-            MemoryLimits limits,
-            MemoryPool fetch,
-            MemoryPool replicaSend,
-            MemoryPool replicaReceive,
-            MemoryPool produce,
-            MemoryPool open,
-            MemoryPool receive,
-            MemoryPool paused,
-            MemoryPool nodeReceive,
-            MemoryPool responses) {
-        this(
-                limits,
-                fetch,
-                replicaSend,
-                replicaReceive,
-                produce,
-                open,
-                receive,
-                paused,
-                nodeReceive,
-                responses,
-                new MemoryPool("large_receive", limits.largeRequestBytes(), 1));
-    }
 
     /** Empty pools, sized for the limits. */
     public static NodeMemory of(MemoryLimits limits) {

@@ -8,17 +8,6 @@ import io.tidemark.metadata.image.ClusterImage;
 public final class InSyncProbe {
     private InSyncProbe() {}
 
-    /**
-     * Why the broker is not in sync; empty if it is. It names no topic, because the probe needs no credentials. Replicas that
-     * a reassignment is adding do not count: no redundancy depends on them yet, and a throttled copy can take hours.
-     *
-     * @deprecated use {@link #problem(ClusterImage, int, long, boolean)}
-     */
-    @Deprecated(since = "0.5.0")
-    public static String problem(ClusterImage image, int brokerId, long brokerEpoch) {
-        return problem(image, brokerId, brokerEpoch, true);
-    }
-
     /** The same, optionally without leaderless partitions, with which no replica can catch up. */
     public static String problem(ClusterImage image, int brokerId, long brokerEpoch, boolean countsLeaderless) {
         BrokerImage broker = image.brokers().get(brokerId);

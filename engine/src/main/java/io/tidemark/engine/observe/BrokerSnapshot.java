@@ -24,14 +24,4 @@ public record BrokerSnapshot(
         List<PartitionSnapshot> partitions,
         List<TierDeletionFailure> tierDeletionFailures,
         List<RemovedTierReplica> removedTierReplicas,
-        List<CorruptReplica> losses) {
-    /**
-     * For a broker without a store.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public BrokerSnapshot(long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {
-        this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of(), List.of(), List.of());
-    }
-}
+        List<CorruptReplica> losses) {}

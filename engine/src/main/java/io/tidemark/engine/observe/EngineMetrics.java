@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /** The counters, timers and memory gauges of a broker; {@link Metric} names them. Thread-safe. */
 public final class EngineMetrics {
@@ -70,16 +69,6 @@ public final class EngineMetrics {
     /** A part of the metrics whose type is not public API. For Tidemark's own modules. */
     public <T> T part(Class<T> type) {
         return type.cast(traffic);
-    }
-
-    /**
-     * Shows how many partitions of the cluster have their replicas in fewer racks than they could.
-     *
-     * @deprecated every node reports {@link Metric#PARTITIONS_RACK_BROKEN} without this call
-     */
-    @Deprecated(since = "0.3.0")
-    public static void countRackBroken(MeterRegistry registry, Supplier<Number> count) {
-        Metric.PARTITIONS_RACK_BROKEN.gauge(registry, () -> count.get().doubleValue());
     }
 
     /** Reports the size and current use of each pool. */

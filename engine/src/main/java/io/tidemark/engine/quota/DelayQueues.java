@@ -28,16 +28,6 @@ public final class DelayQueues<T> {
     }
 
     /**
-     * With a limit on the memory that waiting work keeps alive.
-     *
-     * @deprecated use {@link #DelayQueues(long, LongFunction)}
-     */
-    @Deprecated(since = "0.5.0")
-    public DelayQueues(long capacityBytes) {
-        this(capacityBytes, Account.ALONE);
-    }
-
-    /**
      * Also shares memory with the node's other budgets.
      *
      * @param claims given a limit, returns the function from its usage to the part of it that is available now

@@ -27,15 +27,6 @@ public sealed interface Effect {
      */
     record AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch, long stamp)
             implements Effect {
-        /**
-         * An append without an arrival time.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch) {
-            this(baseOffset, endOffset, previousEndOffset, batch, ArrivalStamp.NONE);
-        }
 
         @Override
         public void dispatch(EffectHandler handler) {
@@ -153,68 +144,6 @@ public sealed interface Effect {
                     sealed,
                     lastStableOffset,
                     0);
-        }
-
-        /**
-         * A read of a log without open transactions.
-         *
-         * @deprecated use {@link #ServeFetch(long, long, int, long, int, long, long, long, long, long, boolean, long)}
-         */
-        @Deprecated(since = "0.5.0")
-        public ServeFetch(
-                long replyToken,
-                long fetchOffset,
-                int maxBytes,
-                long upperOffset,
-                int leaderEpoch,
-                long highWatermark,
-                long logStartOffset,
-                long logEndOffset,
-                long arrivalFloorMs,
-                long completeUntilMs,
-                boolean sealed) {
-            this(
-                    replyToken,
-                    fetchOffset,
-                    maxBytes,
-                    upperOffset,
-                    leaderEpoch,
-                    highWatermark,
-                    logStartOffset,
-                    logEndOffset,
-                    arrivalFloorMs,
-                    completeUntilMs,
-                    sealed,
-                    highWatermark);
-        }
-
-        /**
-         * A read that promises nothing about later batches.
-         *
-         * @deprecated use {@link #ServeFetch(long, long, int, long, int, long, long, long, long, long, boolean, long)}
-         */
-        @Deprecated(since = "0.5.0")
-        public ServeFetch(
-                long replyToken,
-                long fetchOffset,
-                int maxBytes,
-                long upperOffset,
-                int leaderEpoch,
-                long highWatermark,
-                long logStartOffset,
-                long logEndOffset) {
-            this(
-                    replyToken,
-                    fetchOffset,
-                    maxBytes,
-                    upperOffset,
-                    leaderEpoch,
-                    highWatermark,
-                    logStartOffset,
-                    logEndOffset,
-                    0,
-                    0,
-                    false);
         }
 
         @Override
@@ -346,36 +275,6 @@ public sealed interface Effect {
             boolean hasReaders,
             long arrivalFloorMs)
             implements Effect {
-        /**
-         * A fetch without an arrival floor.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public SendFetch(
-                long fetchId,
-                int leader,
-                int leaderEpoch,
-                long fetchOffset,
-                long flushedOffset,
-                OptionalInt lastFetchedEpoch,
-                long logStartOffset,
-                long highWatermark,
-                boolean wantsProducers,
-                boolean hasReaders) {
-            this(
-                    fetchId,
-                    leader,
-                    leaderEpoch,
-                    fetchOffset,
-                    flushedOffset,
-                    lastFetchedEpoch,
-                    logStartOffset,
-                    highWatermark,
-                    wantsProducers,
-                    hasReaders,
-                    0);
-        }
 
         @Override
         public void dispatch(EffectHandler handler) {
@@ -413,16 +312,6 @@ public sealed interface Effect {
             ProduceInput.Transaction transaction,
             GrantPosition position)
             implements Effect {
-        /**
-         * A request without a position.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public RequestGrant(
-                long requestId, long producerId, short producerEpoch, ProduceInput.Transaction transaction) {
-            this(requestId, producerId, producerEpoch, transaction, GrantPosition.UNKNOWN);
-        }
 
         @Override
         public void dispatch(EffectHandler handler) {

@@ -125,40 +125,5 @@ public sealed interface FetchInput {
             int maxBytes,
             long deadlineMs,
             long arrivalFloorMs)
-            implements FetchInput {
-        /**
-         * A fetch without an arrival floor.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Follower(
-                long replyToken,
-                ReplicaLife replica,
-                int leaderEpoch,
-                long fetchOffset,
-                long flushedOffset,
-                OptionalInt lastFetchedEpoch,
-                long logStartOffset,
-                long highWatermark,
-                boolean wantsProducers,
-                boolean hasReaders,
-                int maxBytes,
-                long deadlineMs) {
-            this(
-                    replyToken,
-                    replica,
-                    leaderEpoch,
-                    fetchOffset,
-                    flushedOffset,
-                    lastFetchedEpoch,
-                    logStartOffset,
-                    highWatermark,
-                    wantsProducers,
-                    hasReaders,
-                    maxBytes,
-                    deadlineMs,
-                    0);
-        }
-    }
+            implements FetchInput {}
 }

@@ -62,36 +62,6 @@ public record FetchReply(
                 ByteBuffer.allocate(0));
     }
 
-    /**
-     * A response without arrival times.
-     *
-     * @deprecated use {@link #FetchReply(long, ReplicaError, int, long, long, long, Diverging, List, ByteBuffer, List, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public FetchReply(
-            long fetchId,
-            @Nullable ReplicaError error,
-            int leaderEpoch,
-            long highWatermark,
-            long logStartOffset,
-            long logEndOffset,
-            @Nullable Diverging diverging,
-            List<ProducerStates.Snapshot> producers,
-            ByteBuffer batches) {
-        this(
-                fetchId,
-                error,
-                leaderEpoch,
-                highWatermark,
-                logStartOffset,
-                logEndOffset,
-                diverging,
-                producers,
-                batches,
-                List.of(),
-                0);
-    }
-
     /** The same response with a copy of its batches and without digests, which can be kept. */
     public FetchReply detached() {
         ByteBuffer copy = ByteBuffer.allocate(batches.remaining())

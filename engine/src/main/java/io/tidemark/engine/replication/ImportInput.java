@@ -42,37 +42,7 @@ public sealed interface ImportInput {
             long reorderUntilMs,
             long deadlineMs,
             int producerLimit)
-            implements ImportInput {
-
-        /**
-         * An import that creates no producer state.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Append(
-                long replyToken,
-                String owner,
-                OptionalInt leaderEpoch,
-                OptionalLong expectedEndOffset,
-                List<StampedBatch> batches,
-                long logStartOffset,
-                long completeUntilMs,
-                long reorderUntilMs,
-                long deadlineMs) {
-            this(
-                    replyToken,
-                    owner,
-                    leaderEpoch,
-                    expectedEndOffset,
-                    batches,
-                    logStartOffset,
-                    completeUntilMs,
-                    reorderUntilMs,
-                    deadlineMs,
-                    0);
-        }
-    }
+            implements ImportInput {}
 
     /** Waits until the end of a log that accepts no writes is final. */
     record SealedEnd(long replyToken, OptionalInt leaderEpoch, long deadlineMs) implements ImportInput {}

@@ -20,42 +20,4 @@ public record MarkerInput(
         long deadlineMs,
         boolean hasRoom,
         long floorOffset,
-        boolean keepsEpoch) {
-
-    /**
-     * A marker that may have raised the producer epoch.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public MarkerInput(
-            long replyToken,
-            TransactionMarker marker,
-            OptionalInt leaderEpoch,
-            long deadlineMs,
-            boolean hasRoom,
-            long floorOffset) {
-        this(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, floorOffset, false);
-    }
-
-    /**
-     * A marker without a floor.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public MarkerInput(
-            long replyToken, TransactionMarker marker, OptionalInt leaderEpoch, long deadlineMs, boolean hasRoom) {
-        this(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, 0);
-    }
-
-    /**
-     * A marker for any leader epoch, for which there is room.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public MarkerInput(long replyToken, TransactionMarker marker, long deadlineMs) {
-        this(replyToken, marker, OptionalInt.empty(), deadlineMs, true);
-    }
-}
+        boolean keepsEpoch) {}

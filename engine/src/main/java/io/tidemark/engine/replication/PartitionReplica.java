@@ -79,12 +79,6 @@ public final class PartitionReplica {
         });
     }
 
-    /** @deprecated use the overload with 5 parameters */
-    @Deprecated(since = "0.5.0")
-    public void onGrant(Effect.RequestGrant request, long number, long nowMs, Effects out) {
-        onGrant(request, number, 0, nowMs, out);
-    }
-
     /** The same, where records below {@code floorOffset} belong to earlier transactions. */
     public void onGrant(Effect.RequestGrant request, long number, long floorOffset, long nowMs, Effects out) {
         if (leader != null) {

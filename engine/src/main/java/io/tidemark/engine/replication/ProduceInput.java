@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
-import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -35,17 +34,7 @@ public record ProduceInput(
      * @param addsPartition whether the write adds the partition to the transaction (version 2, KIP-890)
      * @param user the user whose share the request for a grant counts towards
      */
-    public record Transaction(String transactionalId, boolean addsPartition, String user) {
-        /**
-         * For a caller that has no share.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Transaction(String transactionalId, boolean addsPartition) {
-            this(transactionalId, addsPartition, FairShare.EXEMPT);
-        }
-    }
+    public record Transaction(String transactionalId, boolean addsPartition, String user) {}
 
     /** A write outside any transaction. */
     public ProduceInput(

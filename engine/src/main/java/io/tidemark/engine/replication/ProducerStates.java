@@ -73,12 +73,6 @@ public final class ProducerStates {
         public Snapshot(long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs) {
             this(producerId, producerEpoch, batches, lastArrivalMs, UNKNOWN_TIME);
         }
-
-        /** @deprecated use the constructor with all components */
-        @Deprecated(since = "0.5.0")
-        public Snapshot(long producerId, short producerEpoch, List<Batch> batches) {
-            this(producerId, producerEpoch, batches, UNKNOWN_TIME);
-        }
     }
 
     /** The states that a list of {@link #snapshots} stands for. */

@@ -43,20 +43,6 @@ public final class FetchRequests {
         void close();
     }
 
-    /**
-     * Waits, without reading, until a fetch of the partition may have a different result: a record is committed at the fetch
-     * offset, the log start moves, or the fetch would fail. It can also end without a change. The caller accounts for its memory.
-     *
-     * @param rack as in a fetch
-     * @param ended runs at most once, on any thread and possibly before this returns; it must not block or throw
-     * @return null if the partition cannot be watched now
-     * @deprecated use {@link #watch(RequestContext, FetchPartition, String, Isolation, Runnable)}
-     */
-    @Deprecated(since = "0.5.0")
-    public @Nullable Fetch watch(RequestContext context, FetchPartition wanted, String rack, Runnable ended) {
-        return watch(context, wanted, rack, Isolation.ISOLATION_READ_COMMITTED, ended);
-    }
-
     /** As {@link #watch(RequestContext, FetchPartition, String, Runnable)}, which is read committed, with any isolation. */
     public @Nullable Fetch watch(
             RequestContext context, FetchPartition wanted, String rack, Isolation isolation, Runnable ended) {

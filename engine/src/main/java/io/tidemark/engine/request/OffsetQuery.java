@@ -12,15 +12,8 @@ import java.util.OptionalInt;
  * @param readsCommitted whether the log ends at the last stable offset, and not at the high watermark
  */
 public record OffsetQuery(
-        PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch, boolean readsCommitted) {
-
-    /**
-     * A read-committed look-up.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public OffsetQuery(PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch) {
-        this(partition, spec, argument, leaderEpoch, true);
-    }
-}
+        PartitionRef partition,
+        OffsetInput.Spec spec,
+        long argument,
+        OptionalInt leaderEpoch,
+        boolean readsCommitted) {}

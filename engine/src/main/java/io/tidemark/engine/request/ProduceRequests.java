@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.HostInput;
@@ -120,12 +118,6 @@ public final class ProduceRequests {
                 && response.getError() == ErrorCode.ERROR_CODE_OVERLOADED;
     }
 
-    /** @deprecated use {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)} */
-    @Deprecated(since = "0.5.0")
-    public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
-        produceUnpaced(context, request, leaderEpoch -> false, answer);
-    }
-
     /**
      * Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a
      * request. A producer without state may resume at any sequence.
@@ -137,15 +129,6 @@ public final class ProduceRequests {
             RequestContext context, ProduceRequest request, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
         TopicAccess.Resolved target = resolve(context, request);
         write(context, target, request, mayResume, traffic.write(target, answer));
-    }
-
-    /**
-     * @deprecated use {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public boolean produceUnlessOpening(
-            RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
-        return produceUnlessOpening(context, request, brokerId, leaderEpoch -> false, answer);
     }
 
     /**
@@ -171,47 +154,6 @@ public final class ProduceRequests {
         }
         write(context, target, request, mayResume, traffic.write(target, answer));
         return true;
-    }
-
-    /**
-     * A request whose batch may travel beside it.
-     *
-     * @param batch replaces the request's, unless it is null. It is copied, so the caller holds it only until its call returns.
-     * @deprecated put the batch into the request
-     */
-    @Deprecated(since = "0.5.0")
-    public record Write(ProduceRequest request, @Nullable PooledBytes batch) {
-        private ProduceRequest joined() {
-            return batch == null
-                    ? request
-                    : request.toBuilder()
-                            .setBatch(ByteString.copyFrom(batch.bytes()))
-                            .build();
-        }
-    }
-
-    /** @deprecated use {@link #produce(RequestContext, ProduceRequest, Runnable, Consumer)} */
-    @Deprecated(since = "0.5.0")
-    public void produce(RequestContext context, Write write, Runnable delaying, Consumer<ProduceResponse> answer) {
-        produce(context, write.joined(), delaying, answer);
-    }
-
-    /** @deprecated use {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)} */
-    @Deprecated(since = "0.5.0")
-    public void produceUnpaced(
-            RequestContext context, Write write, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
-        produceUnpaced(context, write.joined(), mayResume, answer);
-    }
-
-    /** @deprecated use {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)} */
-    @Deprecated(since = "0.5.0")
-    public boolean produceUnlessOpening(
-            RequestContext context,
-            Write write,
-            int brokerId,
-            IntPredicate mayResume,
-            Consumer<ProduceResponse> answer) {
-        return produceUnlessOpening(context, write.joined(), brokerId, mayResume, answer);
     }
 
     private TopicAccess.Resolved resolve(RequestContext context, ProduceRequest request) {

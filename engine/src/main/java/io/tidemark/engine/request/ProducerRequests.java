@@ -40,32 +40,7 @@ public final class ProducerRequests {
             int lastSequence,
             long lastTimestampMs,
             long transactionStartOffset,
-            boolean hasMarker) {
-        /**
-         * A producer without a marker.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public ActiveProducer(
-                long producerId,
-                short producerEpoch,
-                int lastSequence,
-                long lastTimestampMs,
-                long transactionStartOffset) {
-            this(producerId, producerEpoch, lastSequence, lastTimestampMs, transactionStartOffset, false);
-        }
-
-        /**
-         * A producer without an open transaction.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public ActiveProducer(long producerId, short producerEpoch, int lastSequence, long lastTimestampMs) {
-            this(producerId, producerEpoch, lastSequence, lastTimestampMs, -1, false);
-        }
-    }
+            boolean hasMarker) {}
 
     /** The producers of one partition, in order of their last writes; none if there is a refusal. */
     public record Listing(@Nullable Refusal refusal, List<ActiveProducer> producers) {}

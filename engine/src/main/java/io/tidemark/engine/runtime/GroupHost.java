@@ -93,17 +93,7 @@ public final class GroupHost implements ImageListener {
      * @param replicationFactor its replicas, when there are brokers enough
      * @param minInsyncReplicas this node's default for new topics
      */
-    public record Settings(GroupSettings groups, int partitionCount, int replicationFactor, int minInsyncReplicas) {
-        /**
-         * Settings with the built-in min.insync.replicas.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Settings(GroupSettings groups, int partitionCount, int replicationFactor) {
-            this(groups, partitionCount, replicationFactor, OffsetsTopic.MIN_INSYNC_REPLICAS);
-        }
-    }
+    public record Settings(GroupSettings groups, int partitionCount, int replicationFactor, int minInsyncReplicas) {}
 
     /** Creates a host that serves nothing until started. It takes ownership of the executor and shuts it down. */
     public GroupHost(

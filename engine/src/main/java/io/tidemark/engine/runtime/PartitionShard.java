@@ -287,16 +287,6 @@ public final class PartitionShard {
     }
 
     /**
-     * The number of queued requests.
-     *
-     * @deprecated use {@link #isIdle} to find out whether anything is queued
-     */
-    @Deprecated(since = "0.3.0")
-    public int waitingRequests() {
-        return mailbox.requestCount();
-    }
-
-    /**
      * Runs one iteration: queued inputs, due ticks, and the actions registered with {@link #atRoundEnd}.
      *
      * @return whether there was any work

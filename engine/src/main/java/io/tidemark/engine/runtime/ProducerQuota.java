@@ -43,16 +43,6 @@ public final class ProducerQuota {
         return Ledger.ofJvm().account(Budget.PRODUCERS, Ledger.ofJvm().ceiling(Budget.PRODUCERS) / shards);
     }
 
-    /**
-     * Returns false if appending the batch would add a producer for which there is no room.
-     *
-     * @deprecated use {@link #admits(String, PartitionHost, ByteBuffer, MemoryLimits, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public boolean admits(PartitionHost host, ByteBuffer batch, MemoryLimits limits, long nowMs) {
-        return admits(FairShare.EXEMPT, host, batch, limits, nowMs);
-    }
-
     /** The same, within the share of a user. */
     public boolean admits(String user, PartitionHost host, ByteBuffer batch, MemoryLimits limits, long nowMs) {
         if (!host.replica().startsProducer(batch)) {

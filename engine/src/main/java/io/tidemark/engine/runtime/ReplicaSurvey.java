@@ -30,17 +30,7 @@ public final class ReplicaSurvey {
             long logStartOffset,
             long highWatermark,
             PartitionLog log,
-            MirrorCuts.Visibility visibility) {
-        /**
-         * A partition that hides no batch.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public LedLog(PartitionKey key, int leaderEpoch, long logStartOffset, long highWatermark, PartitionLog log) {
-            this(key, leaderEpoch, logStartOffset, highWatermark, log, MirrorCuts.Visibility.ALL);
-        }
-    }
+            MirrorCuts.Visibility visibility) {}
 
     /** Holds no state of its own. */
     public ReplicaSurvey(PartitionDirectory directory, Clock clock) {

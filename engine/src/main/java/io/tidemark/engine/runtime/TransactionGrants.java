@@ -3,7 +3,6 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.GrantPosition;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import java.util.function.Consumer;
 
@@ -37,38 +36,7 @@ public interface TransactionGrants {
             short producerEpoch,
             boolean addsPartition,
             String user,
-            GrantPosition position) {
-        /**
-         * A request without a position.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Request(
-                PartitionKey partition,
-                String transactionalId,
-                long producerId,
-                short producerEpoch,
-                boolean addsPartition,
-                String user) {
-            this(partition, transactionalId, producerId, producerEpoch, addsPartition, user, GrantPosition.UNKNOWN);
-        }
-
-        /**
-         * For a caller that has no share.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Request(
-                PartitionKey partition,
-                String transactionalId,
-                long producerId,
-                short producerEpoch,
-                boolean addsPartition) {
-            this(partition, transactionalId, producerId, producerEpoch, addsPartition, FairShare.EXEMPT);
-        }
-    }
+            GrantPosition position) {}
 
     /**
      * The coordinator's response. The producer gets a refusal's error and message unchanged.

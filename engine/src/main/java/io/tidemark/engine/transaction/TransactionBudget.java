@@ -34,16 +34,6 @@ public final class TransactionBudget {
     private final Account all;
 
     /**
-     * Ids may fill {@code limitBytes}. Participants may take half as much again, so that known ids keep working.
-     *
-     * @deprecated use {@link #TransactionBudget(long, LongFunction)}
-     */
-    @Deprecated(since = "0.5.0")
-    public TransactionBudget(long limitBytes) {
-        this(limitBytes, Account.ALONE);
-    }
-
-    /**
      * Also shares memory with the node's other budgets.
      *
      * @param claims given a limit, returns the function from its usage to the part of it that is available now

@@ -45,17 +45,7 @@ public sealed interface TransactionRequest {
             TransactionParticipant participant,
             long endOffset,
             long openOffset)
-            implements TransactionRequest {
-        /**
-         * For records at any offset.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Verify(String transactionalId, ProducerEpoch producer, TransactionParticipant participant) {
-            this(transactionalId, producer, participant, 0, -1);
-        }
-    }
+            implements TransactionRequest {}
 
     /**
      * Decides the outcome. The result has the id and epoch for the next transaction.
@@ -69,17 +59,7 @@ public sealed interface TransactionRequest {
             boolean commit,
             @Nullable String connection,
             boolean checksConnection)
-            implements TransactionRequest {
-        /**
-         * An end whose connection is checked.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public End(String transactionalId, ProducerEpoch producer, boolean commit, @Nullable String connection) {
-            this(transactionalId, producer, commit, connection, true);
-        }
-    }
+            implements TransactionRequest {}
 
     /**
      * Aborts the open transaction as its timeout would.

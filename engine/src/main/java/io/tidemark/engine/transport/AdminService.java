@@ -56,45 +56,20 @@ import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /** The gRPC adapter of {@link AdminRequests}. */
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminRequests requests;
-    private final UnaryOperator<DescribeTopicsResponse> described;
-    private final @Nullable GroupConfigRequests groupConfigs;
-    private final @Nullable RetractionRequests retractions;
-
-    /**
-     * Serves the given operations, which include neither the configs of groups nor retractions.
-     *
-     * @deprecated use {@link #AdminService(AdminBackend, PartitionDirectory)}
-     */
-    @Deprecated(since = "0.5.0")
-    public AdminService(AdminRequests requests) {
-        this.requests = requests;
-        this.described = UnaryOperator.identity();
-        this.groupConfigs = null;
-        this.retractions = null;
-    }
+    private final PartitionDirectory directory;
+    private final GroupConfigRequests groupConfigs;
+    private final RetractionRequests retractions;
 
     /** Serves all operations of a broker, and names no leader for the partitions that it has withdrawn from. */
     public AdminService(AdminBackend backend, PartitionDirectory directory) {
         this.requests = new AdminRequests(backend);
-        this.described = topics -> WithdrawnLeaders.hide(topics, directory);
+        this.directory = directory;
         this.groupConfigs = new GroupConfigRequests(backend);
         this.retractions = new RetractionRequests(backend);
-    }
-
-    /**
-     * Serves every caller, without authorization.
-     *
-     * @deprecated use {@link #AdminService(AdminRequests)}
-     */
-    @Deprecated(since = "0.3.0")
-    public AdminService(AdminParts parts) {
-        this(new AdminRequests(parts.toBackend()));
     }
 
     @Override
@@ -117,7 +92,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         UnaryCalls.now(
                 request,
                 observer,
-                (context, asked) -> described.apply(requests.topics().describeTopics(context, asked)));
+                (context, asked) -> WithdrawnLeaders.hide(requests.topics().describeTopics(context, asked), directory));
     }
 
     @Override
@@ -153,49 +128,29 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void alterGroupConfigs(
             AlterGroupConfigsRequest request, StreamObserver<AlterGroupConfigsResponse> observer) {
-        if (groupConfigs == null) {
-            super.alterGroupConfigs(request, observer);
-        } else {
-            UnaryCalls.later(request, observer, groupConfigs::alter);
-        }
+        UnaryCalls.later(request, observer, groupConfigs::alter);
     }
 
     @Override
     public void describeGroupConfigs(
             DescribeGroupConfigsRequest request, StreamObserver<DescribeGroupConfigsResponse> observer) {
-        if (groupConfigs == null) {
-            super.describeGroupConfigs(request, observer);
-        } else {
-            UnaryCalls.now(request, observer, groupConfigs::describe);
-        }
+        UnaryCalls.now(request, observer, groupConfigs::describe);
     }
 
     @Override
     public void changeRetractions(
             ChangeRetractionsRequest request, StreamObserver<ChangeRetractionsResponse> observer) {
-        if (retractions == null) {
-            super.changeRetractions(request, observer);
-        } else {
-            UnaryCalls.later(request, observer, retractions::change);
-        }
+        UnaryCalls.later(request, observer, retractions::change);
     }
 
     @Override
     public void listRetractions(ListRetractionsRequest request, StreamObserver<ListRetractionsResponse> observer) {
-        if (retractions == null) {
-            super.listRetractions(request, observer);
-        } else {
-            UnaryCalls.now(request, observer, retractions::list);
-        }
+        UnaryCalls.now(request, observer, retractions::list);
     }
 
     @Override
     public void listGroupConfigs(ListGroupConfigsRequest request, StreamObserver<ListGroupConfigsResponse> observer) {
-        if (groupConfigs == null) {
-            super.listGroupConfigs(request, observer);
-        } else {
-            UnaryCalls.now(request, observer, groupConfigs::list);
-        }
+        UnaryCalls.now(request, observer, groupConfigs::list);
     }
 
     @Override

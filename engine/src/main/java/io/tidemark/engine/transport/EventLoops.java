@@ -19,8 +19,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
-import io.tidemark.engine.memory.BatchBuffers;
-import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.runtime.Helpers;
 import io.tidemark.engine.transport.connection.ClientListener;
@@ -54,7 +52,6 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup accepting = group("tidemark-accept", 1);
     private final NodeMemory memory;
-    private final BatchBuffers batchBuffers;
     private final @Nullable NodeTls tls;
     private final ConnectionLimits connections;
     private final EventLoopGroup serving;
@@ -65,31 +62,10 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private volatile @Nullable Logins logins;
     private volatile ClientListeners listeners = new ClientListeners(List.of());
 
-    /**
-     * Starts no thread until one is needed.
-     *
-     * @deprecated use {@link #EventLoops(int, NodeMemory, NodeTls)}
-     */
-    @Deprecated(since = "0.5.0")
-    public EventLoops(int servingThreads) {
-        this(servingThreads, NodeMemory.of(MemoryLimits.ofJvm()));
-    }
-
-    /**
-     * With explicit budgets for everything that these threads receive and send.
-     *
-     * @deprecated use {@link #EventLoops(int, NodeMemory, NodeTls)}
-     */
-    @Deprecated(since = "0.5.0")
-    public EventLoops(int servingThreads, NodeMemory memory) {
-        this(servingThreads, memory, null);
-    }
-
     /** With TLS for all connections, or with plaintext for null. */
     public EventLoops(int servingThreads, NodeMemory memory, @Nullable NodeTls tls) {
         this.tls = tls;
         this.memory = memory;
-        batchBuffers = new BatchBuffers(memory.limits());
         connections = new ConnectionLimits(memory.limits(), tls != null);
         serving = group("tidemark-net", servingThreads);
         kafka = new KafkaRoute(serving);
@@ -149,11 +125,6 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** The node's budgets. */
     public NodeMemory memory() {
         return memory;
-    }
-
-    /** Direct memory for an extension's large batches. The node itself takes none of it. */
-    public BatchBuffers batchBuffers() {
-        return batchBuffers;
     }
 
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
@@ -241,6 +212,5 @@ public final class EventLoops implements Helpers, AutoCloseable {
             endings.add(group.shutdownGracefully(0, STOP_SECONDS, TimeUnit.SECONDS));
         }
         endings.forEach(ending -> ending.awaitUninterruptibly(STOP_SECONDS, TimeUnit.SECONDS));
-        batchBuffers.close();
     }
 }

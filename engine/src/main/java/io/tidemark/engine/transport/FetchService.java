@@ -23,16 +23,6 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
     private final OffsetRequests offsets;
     private final RequestTimeQuota quota;
 
-    /**
-     * Serves every caller, without authorization and with budgets of its own.
-     *
-     * @deprecated use {@link #FetchService(DataPath)}
-     */
-    @Deprecated(since = "0.3.0")
-    public FetchService(ServiceParts parts) {
-        this(parts.dataPath());
-    }
-
     /** With the budgets of a node. */
     public FetchService(DataPath path) {
         this.fetches = new FetchRequests(path);

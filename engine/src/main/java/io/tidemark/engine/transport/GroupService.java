@@ -3,13 +3,8 @@ package io.tidemark.engine.transport;
 
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
-import io.tidemark.engine.group.GroupSettings;
-import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.group.GroupRequests;
-import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.GroupHost;
-import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
@@ -29,7 +24,6 @@ import io.tidemark.v1.LeaveGroupRequest;
 import io.tidemark.v1.LeaveGroupResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
-import java.util.function.Supplier;
 
 /** The gRPC adapter of {@link GroupRequests}. */
 public final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
@@ -38,16 +32,6 @@ public final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     /** Serves the given operations. */
     public GroupService(GroupRequests requests) {
         this.requests = requests;
-    }
-
-    /**
-     * Serves every caller, without authorization.
-     *
-     * @deprecated use {@link #GroupService(GroupRequests)}
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupService(GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock) {
-        this(new GroupRequests(host, settings, image, clock, Authorizer.ALLOW_ALL));
     }
 
     /** The service for the share groups of the same coordinators. */

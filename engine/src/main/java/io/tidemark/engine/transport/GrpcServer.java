@@ -96,17 +96,6 @@ public final class GrpcServer implements AutoCloseable {
         return Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES) + SLACK_BYTES;
     }
 
-    /**
-     * Starts to listen without ACLs; throws when the address is taken.
-     *
-     * @deprecated use {@link #start(InetSocketAddress, EventLoops, int, Services, Authorizer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public static GrpcServer start(InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services)
-            throws IOException {
-        return start(address, loops, maxBatchBytes, services, Authorizer.ALLOW_ALL);
-    }
-
     /** Starts to listen; throws when the address is taken. */
     public static GrpcServer start(
             InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services, Authorizer authorizer)

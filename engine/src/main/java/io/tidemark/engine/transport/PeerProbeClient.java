@@ -43,16 +43,6 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
 
     private record Connection(long brokerEpoch, ManagedChannel channel) {}
 
-    /**
-     * A client that abandons a probe, and its connection, after {@code timeoutMs}.
-     *
-     * @deprecated use {@link #PeerProbeClient(long, NodeDialer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public PeerProbeClient(long timeoutMs) {
-        this(timeoutMs, NodeDialer.PLAINTEXT);
-    }
-
     /** With the node's transport security. A probe that has to connect gets at least the time limit of a TLS handshake. */
     public PeerProbeClient(long timeoutMs, NodeDialer dialer) {
         this.dialer = dialer;

@@ -26,16 +26,6 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
     private final OffsetRequests offsets;
     private final RequestTimeQuota quota;
 
-    /**
-     * Serves every caller, without authorization and with budgets of its own.
-     *
-     * @deprecated use {@link #ProduceService(DataPath, TopicSettings, ProducerIds, Clock)}
-     */
-    @Deprecated(since = "0.3.0")
-    public ProduceService(ServiceParts parts, TopicSettings settings, ProducerIds producerIds, Clock clock) {
-        this(parts.dataPath(), settings, producerIds, clock);
-    }
-
     /** With the budgets of a node. */
     public ProduceService(DataPath path, TopicSettings settings, ProducerIds producerIds, Clock clock) {
         this.writes = new ProduceRequests(path, settings, producerIds, clock);

@@ -16,16 +16,6 @@ public final class ReplicaFetchService extends ReplicaServiceGrpc.ReplicaService
     private final ReplicaRequests requests;
     private final DataPath path;
 
-    /**
-     * Serves every caller, without authorization and with budgets of its own.
-     *
-     * @deprecated use {@link #ReplicaFetchService(DataPath)}
-     */
-    @Deprecated(since = "0.3.0")
-    public ReplicaFetchService(ServiceParts parts) {
-        this(parts.dataPath());
-    }
-
     /** With the budgets of a node. */
     public ReplicaFetchService(DataPath path) {
         this.requests = new ReplicaRequests(path);

@@ -12,16 +12,6 @@ import io.tidemark.v1.TransferServiceGrpc;
 public final class TransferService extends TransferServiceGrpc.TransferServiceImplBase {
     private final ImportRequests imports;
 
-    /**
-     * With the budgets of a node.
-     *
-     * @deprecated use {@link #TransferService(DataPath, int)}
-     */
-    @Deprecated(since = "0.5.0")
-    public TransferService(DataPath path) {
-        this(path, 0);
-    }
-
     /** With the budgets and the {@code message.max.bytes} of a node. */
     public TransferService(DataPath path, int nodeMaxMessageBytes) {
         this.imports = new ImportRequests(path, path.decoding(), nodeMaxMessageBytes);

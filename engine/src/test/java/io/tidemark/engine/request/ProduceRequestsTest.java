@@ -4,22 +4,16 @@ package io.tidemark.engine.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceRequest;
-import io.tidemark.v1.ProduceResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,38 +118,6 @@ class ProduceRequestsTest {
         return SteppedBroker.write(partition, Compression.NONE, 1, 1).toBuilder()
                 .setBatch(ByteString.copyFrom(batch.build(0, -1)))
                 .build();
-    }
-
-    @ParameterizedTest
-    @EnumSource(Compression.class)
-    @SuppressWarnings("deprecation")
-    void theMemoryOfAPooledBatchCanBeReusedBeforeItIsAppendedOrComparedWithItsOriginal(Compression codec) {
-        BatchBuffers pool = new BatchBuffers(broker.path().memory().limits());
-        byte[] value = new byte[BatchBuffers.MIN_BYTES];
-        new Random(1).nextBytes(value);
-        BatchBuilder builder = new BatchBuilder(codec);
-        builder.producer(7, (short) 0, 0);
-        builder.append(1, null, value, List.of());
-        ByteBuffer batch = builder.build(0, -1);
-        ProduceRequest request = ProduceRequest.newBuilder().setTopic("orders").build();
-
-        for (boolean isRetry : List.of(false, true)) {
-            List<ProduceResponse> responses = new ArrayList<>();
-            PooledBytes pooled = Objects.requireNonNull(pool.take(batch.remaining()));
-            pooled.bytes().put(batch.duplicate());
-            broker.writes()
-                    .produce(
-                            RequestContext.LOCAL, new ProduceRequests.Write(request, pooled), () -> {}, responses::add);
-            pooled.bytes().put(new byte[batch.remaining()]);
-            pooled.release();
-            while (responses.isEmpty() && !Thread.currentThread().isInterrupted()) {
-                broker.run();
-            }
-
-            assertThat(responses.get(0).getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
-            assertThat(responses.get(0).getDuplicate()).isEqualTo(isRetry);
-            assertThat(pool.usedBytes()).isZero();
-        }
     }
 
     @ParameterizedTest

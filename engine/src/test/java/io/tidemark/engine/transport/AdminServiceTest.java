@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.observe.BrokerSnapshot;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.ImageProgress;
 import io.tidemark.engine.runtime.StartingBrokers;
+import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.HeartbeatAnswer;
 import io.tidemark.metadata.client.ImageListener;
@@ -28,15 +32,19 @@ import io.tidemark.v1.DescribeTopicsResponse;
 import io.tidemark.v1.DrainBrokerRequest;
 import io.tidemark.v1.DrainBrokerResponse;
 import io.tidemark.v1.ErrorCode;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.pcollections.TreePMap;
 
-@SuppressWarnings("deprecation") // Released API stays tested.
 class AdminServiceTest {
     private static final long REGISTERED_AT = 40;
     private static final CreateTopicRequest ORDERS =
@@ -46,6 +54,13 @@ class AdminServiceTest {
 
     private final CompletableFuture<CommandAnswer> answer = new CompletableFuture<>();
     private final StartingBrokers starting = new StartingBrokers(Clock.system());
+
+    @AutoClose
+    private final SteppedBroker broker;
+
+    AdminServiceTest(@TempDir Path directory) throws IOException {
+        broker = new SteppedBroker(directory, MemoryLimits.ofJvm(), Authorizer.ALLOW_ALL);
+    }
 
     /** Knows an image without topics, and no controller: commands are kept, and answered when the test does. */
     private record OldImage(long index, List<ClusterCommand> submitted, CompletableFuture<CommandAnswer> answer)
@@ -91,17 +106,21 @@ class AdminServiceTest {
     }
 
     private AdminService service(long imageIndex, List<ClusterCommand> submitted) {
-        return new AdminService(new AdminParts(
-                new OldImage(imageIndex, submitted, answer),
-                new ImageProgress(),
-                starting,
-                identity,
-                "cluster",
-                1,
-                1,
-                1,
-                1_000_000,
-                () -> new BrokerSnapshot(0, 0, 0, List.of(), List.of(), List.of(), List.of())));
+        return new AdminService(
+                new AdminBackend(
+                        new OldImage(imageIndex, submitted, answer),
+                        new ImageProgress(),
+                        starting,
+                        identity,
+                        "cluster",
+                        1,
+                        1,
+                        Map.of("min.insync.replicas", "1", "max.message.bytes", "1000000"),
+                        () -> new BrokerSnapshot(0, 0, 0, List.of(), List.of(), List.of(), List.of()),
+                        Authorizer.ALLOW_ALL,
+                        () -> 0,
+                        Integer.MAX_VALUE),
+                broker.path().directory());
     }
 
     private ErrorCode described(long imageIndex) {

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.api;
 
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.BrokerListeners;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** One request on a Kafka connection. Thread-safe unless a method states otherwise. */
 public interface KafkaCall {
@@ -48,12 +46,6 @@ public interface KafkaCall {
      * connection closes. Only for the connection's thread.
      */
     void overlap();
-
-    /** @deprecated returns null, because the listener receives every request on the heap */
-    @Deprecated(since = "0.5.0")
-    default @Nullable PooledBytes pooledFrame() {
-        return null;
-    }
 
     /** Sends no response to this request, as for acks=0. If the handler fails, the connection closes. */
     void omitResponse();

@@ -17,16 +17,6 @@ public final class KafkaEndpoints {
     private final Map<String, Endpoint> self;
     private final String listener;
 
-    /**
-     * For a broker that has only {@code kafka.listener}.
-     *
-     * @deprecated use {@link #KafkaEndpoints(int, Map)}
-     */
-    @Deprecated(since = "0.5.0")
-    public KafkaEndpoints(int selfId, Endpoint self) {
-        this(selfId, Map.of(BrokerListeners.KAFKA, self));
-    }
-
     /** With this broker's own addresses by listener name, which are known before the metadata holds them. */
     public KafkaEndpoints(int selfId, Map<String, Endpoint> self) {
         this(selfId, self, BrokerListeners.KAFKA);

@@ -14,14 +14,4 @@ import io.tidemark.metadata.control.HealthReport;
  * @param health the results of its health checks
  */
 public record Heartbeat(
-        BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown, HealthReport health) {
-    /**
-     * The heartbeat of a broker that runs no health checks.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public Heartbeat(BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown) {
-        this(broker, appliedIndex, wantUnfence, wantShutdown, HealthReport.NONE);
-    }
-}
+        BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown, HealthReport health) {}

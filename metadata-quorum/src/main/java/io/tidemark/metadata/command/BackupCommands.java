@@ -59,58 +59,6 @@ public final class BackupCommands {
             @Nullable Drill failover,
             @Nullable UUID locationId,
             @Nullable Drill prune) {
-        /**
-         * A result of anything but a prune.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Result(
-                UUID topicId,
-                long restorableUntilMs,
-                @Nullable Drill drill,
-                @Nullable Copy copy,
-                @Nullable Drill leaderLoss,
-                @Nullable Drill failover,
-                @Nullable UUID locationId) {
-            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, null);
-        }
-
-        /**
-         * A result that names no repository.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Result(
-                UUID topicId,
-                long restorableUntilMs,
-                @Nullable Drill drill,
-                @Nullable Copy copy,
-                @Nullable Drill leaderLoss,
-                @Nullable Drill failover) {
-            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, null);
-        }
-
-        /**
-         * A result of a backup run, a restore drill or a mirror.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill, @Nullable Copy copy) {
-            this(topicId, restorableUntilMs, drill, copy, null, null);
-        }
-
-        /**
-         * A result of a backup run or a restore drill.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill) {
-            this(topicId, restorableUntilMs, drill, null);
-        }
 
         /** A row with only the reported fields. */
         public BackupStatus toRow() {
@@ -158,17 +106,7 @@ public final class BackupCommands {
     }
 
     /** A mirror of the topic in another cluster. */
-    public record Copy(String clusterId, String link, long recoveryPointMs, boolean hidesRetractions) {
-        /**
-         * One that cannot hide retracted records.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Copy(String clusterId, String link, long recoveryPointMs) {
-            this(clusterId, link, recoveryPointMs, false);
-        }
-    }
+    public record Copy(String clusterId, String link, long recoveryPointMs, boolean hidesRetractions) {}
 
     /** Decodes the command. Unknown fields are dropped, so a client cannot grow a row. */
     public static RecordBackups read(RecordBackupsRequest request) throws MetadataFormatException {

@@ -13,14 +13,4 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
  * @param health the results of its health checks
  */
 public record BrokerHeartbeat(
-        BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown, HealthReport health) {
-    /**
-     * The heartbeat of a broker that runs no health checks.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public BrokerHeartbeat(BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown) {
-        this(broker, appliedIndex, wantUnfence, wantShutdown, HealthReport.NONE);
-    }
-}
+        BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown, HealthReport health) {}

@@ -64,16 +64,6 @@ public final class ControllerDuties {
     private long nextRebalanceMs;
     private List<PartitionKey> lastRebalanced = List.of();
 
-    /**
-     * Takes over with full leases for all brokers of the image that are not fenced.
-     *
-     * @deprecated use {@link #ControllerDuties(DutyConfig, int, ClusterImage, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public ControllerDuties(DutyConfig config, ClusterImage image, long nowMs) {
-        this(config, LOG_COMPARISON_WAIT_MS, image, nowMs);
-    }
-
     /** The same with another limit on the wait for the logs of eligible leader replicas. */
     public ControllerDuties(DutyConfig config, int logComparisonWaitMs, ClusterImage image, long nowMs) {
         this.comparisons = new LogComparisons(logComparisonWaitMs, config.resubmitMs());

@@ -54,26 +54,6 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     private final ImagePusher pusher;
     private final QuorumForwarder forwarder;
 
-    /**
-     * A service for one node.
-     *
-     * @deprecated use {@link #ControllerService(ControllerEndpoint, ImageFeed, List, NodeDialer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public ControllerService(ControllerEndpoint endpoint, ImageFeed feed) {
-        this(endpoint, feed, List.of());
-    }
-
-    /**
-     * A service that also looks for the controller among the configured voters when it forwards a request.
-     *
-     * @deprecated use {@link #ControllerService(ControllerEndpoint, ImageFeed, List, NodeDialer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public ControllerService(ControllerEndpoint endpoint, ImageFeed feed, List<VoterAddress> configured) {
-        this(endpoint, feed, configured, NodeDialer.PLAINTEXT);
-    }
-
     /** A service that forwards with the node's transport security. */
     public ControllerService(
             ControllerEndpoint endpoint, ImageFeed feed, List<VoterAddress> configured, NodeDialer dialer) {

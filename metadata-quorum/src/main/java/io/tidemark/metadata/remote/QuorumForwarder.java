@@ -43,16 +43,6 @@ public final class QuorumForwarder extends ControllerServiceGrpc.ControllerServi
     private final QuorumPeers peers;
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
-    /**
-     * Looks for the controller among the given voters and the controllers that they name.
-     *
-     * @deprecated use {@link #QuorumForwarder(String, Supplier, NodeDialer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public QuorumForwarder(String clusterId, Supplier<List<VoterAddress>> voters) {
-        this(clusterId, voters, NodeDialer.PLAINTEXT);
-    }
-
     /** With the node's transport security. */
     public QuorumForwarder(String clusterId, Supplier<List<VoterAddress>> voters, NodeDialer dialer) {
         this.peers = new QuorumPeers("quorum-forwarder", dialer);

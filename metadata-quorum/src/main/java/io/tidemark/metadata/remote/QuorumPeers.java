@@ -22,16 +22,6 @@ public final class QuorumPeers implements AutoCloseable {
     private final QuorumChannels channels;
     private boolean closed;
 
-    /**
-     * With a thread and an event loop of its own.
-     *
-     * @deprecated use {@link #QuorumPeers(String, NodeDialer)}
-     */
-    @Deprecated(since = "0.5.0")
-    public QuorumPeers(String name) {
-        this(name, NodeDialer.PLAINTEXT);
-    }
-
     /** With the node's transport security. */
     public QuorumPeers(String name, NodeDialer dialer) {
         loop = new LoopThread(name);

@@ -26,22 +26,6 @@ public record QuorumView(
         long appliedIndex,
         List<QuorumMember> voters,
         long generation) {
-    /**
-     * A view of a quorum that has never been recovered.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public QuorumView(
-            String clusterId,
-            QuorumMember self,
-            boolean founded,
-            int controllerId,
-            long term,
-            long appliedIndex,
-            List<QuorumMember> voters) {
-        this(clusterId, self, founded, controllerId, term, appliedIndex, voters, 0);
-    }
 
     /** Node id of the node that looks. */
     public int nodeId() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.metadata.image.ChangeLines;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
@@ -21,7 +20,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // Released API stays tested.
 class TablesTest {
     private static final Table<String, Endpoint> HOSTS = Table.of("hosts", Endpoint.parser(), Endpoint::getHost);
     private static final Table<Integer, Endpoint> PORTS = Table.of("ports", Endpoint.parser(), Endpoint::getPort);
@@ -72,10 +70,9 @@ class TablesTest {
     }
 
     @Test
-    void logLinesShowKeysButNoRows() {
+    void aPrintedDeltaOrImageShowsNoRows() {
         ClusterDelta delta = ClusterDelta.empty(-1, 0).withTables(TableChanges.NONE.put(PORTS, row("secret", 7)));
 
-        assertThat(ChangeLines.of(ClusterImage.EMPTY, delta, 10)).containsExactly("ports entry 7 set");
         assertThat(delta + " " + ClusterImages.apply(ClusterImage.EMPTY, delta)).doesNotContain("secret");
     }
 

@@ -10,7 +10,6 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.ChangeLines;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-@SuppressWarnings("deprecation") // Released API stays tested.
 class SecurityChangesTest {
     private static final Acl ACL = Acls.allow(
             "User:alice", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders");
@@ -59,7 +57,7 @@ class SecurityChangesTest {
 
         apply(users(alice().addRemove(SCRAM_MECHANISM_SHA_256)));
         assertThat(SecurityTables.user(image, "alice")).isNull();
-        assertThat(printed.toString()).contains("users entry alice set").doesNotContain("pepper", "stored_key");
+        assertThat(printed.toString()).contains("AlterUsers").doesNotContain("pepper", "stored_key");
     }
 
     @Test
@@ -140,7 +138,6 @@ class SecurityChangesTest {
     /** Applies a command, and checks that a retry succeeds without a change. */
     private void apply(ClusterCommand command) {
         ClusterDelta delta = Objects.requireNonNull(decide(command).delta());
-        printed.addAll(ChangeLines.of(image, delta, 10));
         image = ClusterImages.apply(image, delta);
         printed.add(command + " " + delta + " " + image);
         assertThat(decide(command)).matches(retry -> retry.answer().isOk() && retry.delta() == null);

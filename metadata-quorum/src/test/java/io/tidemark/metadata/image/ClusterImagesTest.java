@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-@SuppressWarnings("deprecation") // Released API stays tested.
 class ClusterImagesTest {
     private static final UUID TOPIC = new UUID(1, 1);
 
@@ -155,39 +154,6 @@ class ClusterImagesTest {
         assertThat(image.partition(new PartitionKey(TOPIC, 9_999)))
                 .isSameAs(before.partition(new PartitionKey(TOPIC, 9_999)));
         assertThat(ClusterImages.diff(before, image).partitions()).containsOnlyKeys(changed);
-    }
-
-    @Test
-    void changesReadAsOneLineEach() {
-        SortedMap<PartitionKey, PartitionImage> partitions = new TreeMap<>();
-        partitions.put(
-                new PartitionKey(TOPIC, 0),
-                new PartitionImage(
-                        List.of(1, 2),
-                        List.of(),
-                        List.of(),
-                        List.of(2),
-                        List.of(1),
-                        List.of(),
-                        2,
-                        3,
-                        4,
-                        2,
-                        RecoveryState.RECOVERING,
-                        3,
-                        PartitionImage.NO_THROTTLE,
-                        List.of(),
-                        1,
-                        Collections.emptySortedMap()));
-        ClusterImage before = withTopic(2);
-        ClusterDelta delta = delta(5, 6, partitions);
-
-        assertThat(ChangeLines.of(before, delta, 10))
-                .containsExactly("partition orders-0 leader 1->2 leaderEpoch 3 partitionEpoch 4 isr [1, 2]->[2]"
-                        + " elr [1] lastKnownElr [] UNCLEAN: records may be lost");
-        assertThat(ChangeLines.of(before, delta, 0)).containsExactly("1 partitions changed");
-        assertThat(ChangeLines.of(ClusterImage.EMPTY, ClusterImages.diff(ClusterImage.EMPTY, before), 10))
-                .containsExactly("topic orders (" + TOPIC + ") created with 2 partitions");
     }
 
     private static ClusterImage withTopic(int partitions) {

@@ -19,16 +19,6 @@ public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
 
     private static final int FETCH_LIMIT_BYTES = 16 << 20;
 
-    /**
-     * The limits for a JVM. Responses pass through direct memory before they reach the heap.
-     *
-     * @deprecated use {@link #of(long, long, int)}
-     */
-    @Deprecated(since = "0.5.0")
-    public static CopyLimits of(long heapBytes, long directBytes) {
-        return of(heapBytes, directBytes, 0);
-    }
-
     /** The same for a node with this {@code message.max.bytes}. However small its heap, it copies what it would accept. */
     public static CopyLimits of(long heapBytes, long directBytes, int nodeMaxMessageBytes) {
         long bufferBytes = Budget.MIRROR.ceiling(heapBytes, directBytes);

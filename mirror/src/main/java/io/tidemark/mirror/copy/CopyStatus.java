@@ -42,34 +42,6 @@ public record CopyStatus(
         MISDATED
     }
 
-    /**
-     * For a source without transactions.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public CopyStatus(
-            String link,
-            PartitionKey partition,
-            CopyState state,
-            String message,
-            long committedOffset,
-            long sourceEndOffset,
-            long completeUntilMs,
-            long skippedOffsets) {
-        this(
-                link,
-                partition,
-                state,
-                message,
-                committedOffset,
-                sourceEndOffset,
-                completeUntilMs,
-                skippedOffsets,
-                completeUntilMs,
-                Transactions.NONE);
-    }
-
     /** The recovery point in records: a lower bound while the source is unreachable, and -1 if unknown. */
     public long lagRecords() {
         return committedOffset < 0 || sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - committedOffset);

@@ -27,40 +27,6 @@ public record CopyTask(
         boolean chained,
         boolean storesReplacements,
         List<SkippedOffsets> skipped) {
-    /**
-     * For a cluster at the latest feature level.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public CopyTask(
-            PartitionKey key,
-            String topic,
-            int leaderEpoch,
-            String owner,
-            SourcePartition source,
-            long tombstoneRetentionMs,
-            Fork fork,
-            boolean chained) {
-        this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, chained, true, List.of());
-    }
-
-    /**
-     * For a source topic that is an original.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public CopyTask(
-            PartitionKey key,
-            String topic,
-            int leaderEpoch,
-            String owner,
-            SourcePartition source,
-            long tombstoneRetentionMs,
-            Fork fork) {
-        this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, false);
-    }
 
     /**
      * Where a switchover turned the local log into a mirror.

@@ -19,7 +19,6 @@ import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,31 +40,12 @@ public record LinkPlan(
         long throttleBytesPerS,
         List<CopyTask> tasks,
         Set<UUID> pausedTopics) {
-    /**
-     * Without paused topics.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public LinkPlan(String name, Source source, boolean paused, long throttleBytesPerS, List<CopyTask> tasks) {
-        this(name, source, paused, throttleBytesPerS, tasks, Collections.emptySet());
-    }
 
     boolean pauses(CopyTask task) {
         return paused || pausedTopics.contains(task.key().topicId());
     }
     /** A cluster and its address, whose servers end with the {@code brokers} that the cluster has advertised. */
-    public record Source(SourceAddress address, String clusterId, List<String> brokers) {
-        /**
-         * Without known brokers.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Source(SourceAddress address, String clusterId) {
-            this(address, clusterId, List.of());
-        }
-    }
+    public record Source(SourceAddress address, String clusterId, List<String> brokers) {}
 
     /** The plans of all links with a mirror partition that the broker leads. */
     public static List<LinkPlan> of(ClusterImage image, int brokerId) {

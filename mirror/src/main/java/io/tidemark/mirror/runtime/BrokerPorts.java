@@ -47,23 +47,6 @@ public final class BrokerPorts implements CopyPorts {
     private final Executor loop;
     private final Executor closer;
 
-    /**
-     * Ports over a broker's parts.
-     *
-     * @param loop see {@link CopyPorts#post}
-     * @param closer closes sources, which blocks
-     * @deprecated use {@link #BrokerPorts(ImportRequests, FetchRequests, MetadataClient, Function, Executor, Executor)}
-     */
-    @Deprecated(since = "0.5.0")
-    public BrokerPorts(
-            ImportRequests imports,
-            MetadataClient metadata,
-            Function<LinkPlan.Source, BatchSource> sources,
-            Executor loop,
-            Executor closer) {
-        this(imports, null, metadata, sources, loop, closer);
-    }
-
     /** Ports that can also read the local logs, which a new leader needs in order to compare them with the source. */
     public BrokerPorts(
             ImportRequests imports,

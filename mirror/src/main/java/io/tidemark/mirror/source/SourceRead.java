@@ -66,31 +66,6 @@ public sealed interface SourceRead {
                     lastStableOffset,
                     history == null ? Long.MAX_VALUE : history.requestedStartOffset());
         }
-
-        /**
-         * Without an open transaction.
-         *
-         * @deprecated use {@link #Records(ByteBuffer, long, long, History, ReadSession, long)}
-         */
-        @Deprecated(since = "0.5.0")
-        public Records(
-                ByteBuffer batches,
-                long logStartOffset,
-                long highWatermark,
-                @Nullable History history,
-                @Nullable ReadSession session) {
-            this(batches, logStartOffset, highWatermark, history, session, highWatermark);
-        }
-
-        /**
-         * Without a session.
-         *
-         * @deprecated use {@link #Records(ByteBuffer, long, long, History, ReadSession, long)}
-         */
-        @Deprecated(since = "0.5.0")
-        public Records(ByteBuffer batches, long logStartOffset, long highWatermark, @Nullable History history) {
-            this(batches, logStartOffset, highWatermark, history, null);
-        }
     }
 
     /**
@@ -143,56 +118,7 @@ public sealed interface SourceRead {
             long compactedEndOffset,
             boolean hasTransactions,
             boolean lacksRecords,
-            long requestedStartOffset) {
-        /**
-         * For a log whose start only retention and trims have raised.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public History(
-                List<Long> arrivalTimesMs,
-                long approximateEndOffset,
-                long completeUntilMs,
-                long compactedEndOffset,
-                boolean hasTransactions,
-                boolean lacksRecords) {
-            this(
-                    arrivalTimesMs,
-                    approximateEndOffset,
-                    completeUntilMs,
-                    compactedEndOffset,
-                    hasTransactions,
-                    lacksRecords,
-                    Long.MAX_VALUE);
-        }
-
-        /**
-         * For complete batches.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public History(
-                List<Long> arrivalTimesMs,
-                long approximateEndOffset,
-                long completeUntilMs,
-                long compactedEndOffset,
-                boolean hasTransactions) {
-            this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, hasTransactions, false);
-        }
-
-        /**
-         * For a cluster without transactions.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public History(
-                List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {
-            this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, false);
-        }
-    }
+            long requestedStartOffset) {}
 
     /**
      * What a Tidemark cluster has recorded of its own history.

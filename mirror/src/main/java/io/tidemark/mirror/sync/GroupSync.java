@@ -45,17 +45,6 @@ public final class GroupSync {
         }
     }
 
-    /**
-     * Prepares the decisions of one synchronization.
-     *
-     * @param refreshBeforeMs offsets committed before this time are committed again, so that they do not expire
-     * @deprecated use {@link #GroupSync(List, List, long, boolean)}
-     */
-    @Deprecated(since = "0.5.0")
-    public GroupSync(List<TopicSync.Pair> topics, List<MirrorPartitionStatus> partitions, long refreshBeforeMs) {
-        this(topics, partitions, refreshBeforeMs, false);
-    }
-
     /** As above. With {@code isAfterCut}, the link results from a failback after a failover that may have dropped transactions. */
     public GroupSync(
             List<TopicSync.Pair> topics,

@@ -44,18 +44,6 @@ public final class OffsetsAtCut {
         replay.add(key, value, mayReplaceUnread, hiddenUntilMs);
     }
 
-    /**
-     * Takes the next record of a key.
-     *
-     * @param value null for a deletion
-     * @param mayReplaceUnread whether compaction may have removed the key's previous record before it was read
-     * @deprecated use {@link #add(GroupOffsetKey, GroupOffsetValue, boolean, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public void add(GroupOffsetKey key, @Nullable GroupOffsetValue value, boolean mayReplaceUnread) {
-        add(key, value, mayReplaceUnread, 0);
-    }
-
     /** Whether there are too many offsets to continue. */
     public boolean isFull() {
         return offsetCount > OFFSETS_MAX || replay.waitingKeys() > OFFSETS_MAX;

@@ -210,17 +210,6 @@ public final class TransactionRequests {
         return end(context, request, null, false);
     }
 
-    /**
-     * Commits or aborts under the rules of protocol version 1. {@code context.peer()} is the connection.
-     *
-     * @deprecated use {@link #endKeepingEpoch(RequestContext, EndTransactionRequest, boolean)}
-     */
-    @Deprecated(since = "0.5.0")
-    public CompletionStage<EndTransactionResponse> endKeepingEpoch(
-            RequestContext context, EndTransactionRequest request) {
-        return endKeepingEpoch(context, request, true);
-    }
-
     /** The same. Without {@code checksConnection} the request never has to be repeated, and may be a delayed one. */
     public CompletionStage<EndTransactionResponse> endKeepingEpoch(
             RequestContext context, EndTransactionRequest request, boolean checksConnection) {

@@ -39,26 +39,6 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     private volatile long imageIndex = -1;
     private volatile long requiredIndex = Long.MAX_VALUE;
 
-    /**
-     * Grants users nothing until {@link #readyAt} has been called and that image has arrived.
-     *
-     * @deprecated use {@link #AclAuthorizer(AuthorizationMode, Set, AuditLog, ShareRefusals, Set)}
-     */
-    @Deprecated(since = "0.5.0")
-    public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit) {
-        this(mode, superUsers, audit, ShareRefusals.NONE);
-    }
-
-    /**
-     * With a record of the refusals at shared limits.
-     *
-     * @deprecated use {@link #AclAuthorizer(AuthorizationMode, Set, AuditLog, ShareRefusals, Set)}
-     */
-    @Deprecated(since = "0.5.0")
-    public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit, ShareRefusals refusals) {
-        this(mode, superUsers, audit, refusals, superUsers);
-    }
-
     /** With the users that may export password verifiers besides the super users. */
     public AclAuthorizer(
             AuthorizationMode mode,

@@ -66,17 +66,6 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
      */
     public record Settings(Path directory, long fileBytes, int fileCount) {}
 
-    /**
-     * Creates the files, so that an unusable directory fails the node's start.
-     *
-     * @deprecated use {@link #AuditFiles(Settings, int, Clock, Counter, Counter, ShareRefusals)}
-     */
-    @Deprecated(since = "0.5.0")
-    public AuditFiles(Settings settings, int nodeId, Clock clock, Counter denialCount, Counter dropCount)
-            throws IOException {
-        this(settings, nodeId, clock, denialCount, dropCount, ShareRefusals.NONE);
-    }
-
     /** Also records the users whose events are dropped at their share. */
     public AuditFiles(
             Settings settings, int nodeId, Clock clock, Counter denialCount, Counter dropCount, ShareRefusals refusals)

@@ -59,21 +59,6 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final Set<Arrival> arriving = new LinkedHashSet<>();
     private boolean isHurrying;
 
-    /**
-     * For one listening channel.
-     *
-     * @deprecated use {@link #ConnectionGate(NodeMemory, ConnectionLimits, int, NodeTls, ConnectionObserver, ClientListeners)}
-     */
-    @Deprecated(since = "0.5.0")
-    public ConnectionGate(
-            NodeMemory memory,
-            ConnectionLimits limits,
-            int maxMessageBytes,
-            @Nullable NodeTls tls,
-            ConnectionObserver observer) {
-        this(memory, limits, maxMessageBytes, tls, observer, new ClientListeners(List.of()));
-    }
-
     /** For one listening channel, which may be that of a named listener. */
     public ConnectionGate(
             NodeMemory memory,
