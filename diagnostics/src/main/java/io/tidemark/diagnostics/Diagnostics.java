@@ -65,15 +65,6 @@ public final class Diagnostics {
         }
     }
 
-    /**
-     * The current problems, risky settings, and the failures that the quorum and each topic tolerate.
-     *
-     * @param topics the topics to check; all if empty
-     */
-    public List<Finding> doctor(List<String> topics) {
-        return doctor(topics, BACKUP_MAX_AGE);
-    }
-
     /** Like {@link #doctor(List)}, with the age above which a backup is not recent. */
     public List<Finding> doctor(List<String> topics, Duration backupMaxAge) {
         return report(topics, backupMaxAge).findings();

@@ -67,10 +67,6 @@ final class SiteCheckup {
         }
     }
 
-    List<Finding> run(TopicDescription topic) {
-        return run(topic, BrokerSites.NONE);
-    }
-
     List<Finding> run(TopicDescription topic, BrokerSites sites) {
         if (!recorded.getSupported() || ReservedNames.isInternalTopic(topic.getName())) {
             return List.of();

@@ -13,10 +13,6 @@ final class StopCheck {
 
     private StopCheck() {}
 
-    static List<Finding> blockers(int nodeId, List<TopicDescription> topics, QuorumHealth quorum) {
-        return blockers(nodeId, topics, quorum, BrokerSites.NONE);
-    }
-
     static List<Finding> blockers(int nodeId, List<TopicDescription> topics, QuorumHealth quorum, BrokerSites sites) {
         List<Finding> findings = new ArrayList<>();
         for (TopicDescription topic : topics) {

@@ -39,10 +39,6 @@ final class TopicCheckup {
                 topic.getConfigsOrDefault("flush.messages", ""));
     }
 
-    List<Finding> run() {
-        return run(Set.of(), false);
-    }
-
     /** @param fullBrokers the brokers whose disks reject writes */
     List<Finding> run(Set<Resource> fullBrokers, boolean spansSites) {
         int replicas = fewestReplicas();

@@ -51,9 +51,9 @@ class ChecklistTest {
                 .setWallTimeMs(NOW_MS)
                 .addStatuses(recorded)
                 .build();
-        List<Finding> findings = new ArrayList<>(new TopicCheckup(topic, Map.of(), byBroker).run());
+        List<Finding> findings = new ArrayList<>(new TopicCheckup(topic, Map.of(), byBroker).run(Set.of(), false));
         findings.addAll(new BackupCheckup(backups, Diagnostics.BACKUP_MAX_AGE).run(topic));
-        findings.addAll(new SiteCheckup(backups, List.of()).run(topic));
+        findings.addAll(new SiteCheckup(backups, List.of()).run(topic, BrokerSites.NONE));
         return new Checklist(topic, findings, recorded.build(), new ReplicaSafety(byBroker, quorum()), NOW_MS).answer();
     }
 

@@ -52,10 +52,10 @@ class MinRacksTest {
     void theOnlyInSyncReplicaOfAnotherRackMustNotStop() {
         List<TopicDescription> topics = List.of(topic(partition(4, 1, 2, 3)));
 
-        assertThat(StopCheck.blockers(3, topics, QUORUM))
+        assertThat(StopCheck.blockers(3, topics, QUORUM, BrokerSites.NONE))
                 .extracting(Finding::code)
                 .containsExactly(FindingCode.STOP_BREAKS_MIN_ISR);
-        assertThat(StopCheck.blockers(2, topics, QUORUM)).isEmpty();
+        assertThat(StopCheck.blockers(2, topics, QUORUM, BrokerSites.NONE)).isEmpty();
     }
 
     @Test
@@ -71,7 +71,7 @@ class MinRacksTest {
 
     @Test
     void aTopicThatNeedsAllItsRacksIsReported() {
-        assertThat(new TopicCheckup(topic(partition(3, 1, 2, 3)), Map.of(), RACKS).run())
+        assertThat(new TopicCheckup(topic(partition(3, 1, 2, 3)), Map.of(), RACKS).run(Set.of(), false))
                 .extracting(Finding::code)
                 .contains(FindingCode.TOPIC_MIN_RACKS_ALL);
     }

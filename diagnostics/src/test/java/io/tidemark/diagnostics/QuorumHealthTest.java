@@ -79,7 +79,7 @@ class QuorumHealthTest {
     }
 
     private static List<FindingCode> blockers(int nodeId, QuorumHealth quorum) {
-        return StopCheck.blockers(nodeId, List.of(), quorum).stream()
+        return StopCheck.blockers(nodeId, List.of(), quorum, BrokerSites.NONE).stream()
                 .map(Finding::code)
                 .toList();
     }

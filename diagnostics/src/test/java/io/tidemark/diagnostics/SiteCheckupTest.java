@@ -58,8 +58,11 @@ class SiteCheckupTest {
         topic.getStatusBuilder().addOriginsBuilder().setTopicId(replaced).setTopic("orders");
         SiteCheckup checkup = new SiteCheckup(recorded.build(), List.of());
 
-        assertThat(checkup.run(topic.build())).singleElement().asString().contains("mirror resync dr");
-        assertThat(checkup.run(topic.setName("copy").build()))
+        assertThat(checkup.run(topic.build(), BrokerSites.NONE))
+                .singleElement()
+                .asString()
+                .contains("mirror resync dr");
+        assertThat(checkup.run(topic.setName("copy").build(), BrokerSites.NONE))
                 .singleElement()
                 .asString()
                 .contains("mirror create");
@@ -87,10 +90,16 @@ class SiteCheckupTest {
         topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_MIRROR).addOriginsBuilder();
         mirror.addPartitionsBuilder().setTopic("orders").setState(MIRROR_PARTITION_STATE_COPYING);
         SiteCheckup checkup = new SiteCheckup(recorded.build(), List.of(mirror.build()));
-        assertThat(checkup.run(topic.build())).singleElement().asString().doesNotContain("itself a mirror");
+        assertThat(checkup.run(topic.build(), BrokerSites.NONE))
+                .singleElement()
+                .asString()
+                .doesNotContain("itself a mirror");
 
         topic.getStatusBuilder().addOriginsBuilder();
-        assertThat(checkup.run(topic.build())).singleElement().asString().contains("itself a mirror");
+        assertThat(checkup.run(topic.build(), BrokerSites.NONE))
+                .singleElement()
+                .asString()
+                .contains("itself a mirror");
     }
 
     @Test
@@ -110,6 +119,6 @@ class SiteCheckupTest {
 
     private Stream<FindingCode> codes() {
         return new SiteCheckup(recorded.build(), List.of(mirror.build()))
-                .run(topic.build()).stream().map(Finding::code);
+                .run(topic.build(), BrokerSites.NONE).stream().map(Finding::code);
     }
 }

@@ -35,11 +35,6 @@ public record CertificateAuthority(CertifiedKey key) {
         }
     }
 
-    /** Creates a root authority with the subject {@code CN=name}, valid for ten years. */
-    public static CertificateAuthority create(String name) {
-        return create(name, Validity.days(Validity.DEFAULT_CA_DAYS));
-    }
-
     /** Creates a root authority with the subject {@code CN=name}. */
     public static CertificateAuthority create(String name, Validity validity) {
         return new CertificateAuthority(
@@ -80,11 +75,6 @@ public record CertificateAuthority(CertifiedKey key) {
     /** Issues a client certificate with the subject {@code CN=name}. */
     public CertifiedKey issueUser(String name, Validity validity) {
         return issue(name, List.of(), validity, KeyPurposeId.id_kp_clientAuth);
-    }
-
-    /** Issues a server certificate that is valid for a year. */
-    public CertifiedKey issueServer(List<String> hosts) {
-        return issueServer(hosts, Validity.days(Validity.DEFAULT_DAYS));
     }
 
     /** Issues a certificate for a server that is not a node. */

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificateAuthorityTest {
-    private static final CertificateAuthority CA = CertificateAuthority.create("test CA");
+    private static final CertificateAuthority CA =
+            CertificateAuthority.create("test CA", Validity.days(Validity.DEFAULT_CA_DAYS));
     private static final List<String> HOSTS = List.of("Node1.example.com", "10.0.0.1", "[::1]");
 
     @Test
@@ -58,7 +59,7 @@ class CertificateAuthorityTest {
             strings = {"", "host:9092", "https://host", "a b", "a..b", "*", "10.0.0.256", "10.0.0.0/8", "0.0.0.0", "::"
             })
     void rejectsAHostThatNoClientCouldMatch(String host) {
-        assertThatThrownBy(() -> CA.issueServer(List.of(host)))
+        assertThatThrownBy(() -> CA.issueServer(List.of(host), Validity.days(Validity.DEFAULT_DAYS)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'" + host + "'");
     }
@@ -80,7 +81,8 @@ class CertificateAuthorityTest {
 
     @Test
     void aCertificateFromAnotherAuthorityWithTheSameNameIsNeitherValidNorRenewable() {
-        CertifiedKey foreign = CertificateAuthority.create("test CA").issueUser("admin");
+        CertifiedKey foreign = CertificateAuthority.create("test CA", Validity.days(Validity.DEFAULT_CA_DAYS))
+                .issueUser("admin");
 
         assertThatThrownBy(() -> validate(foreign)).isInstanceOf(CertPathValidatorException.class);
         assertThatThrownBy(() -> CA.renew(foreign.certificate(), Validity.days(1)))

@@ -64,15 +64,6 @@ public final class ProtoRecords {
     }
 
     /**
-     * All records of one batch.
-     *
-     * @throws CorruptBatchException if the batch cannot be read
-     */
-    public static List<Record> decode(ByteBuffer batch) {
-        return decode(batch, Long.MIN_VALUE);
-    }
-
-    /**
      * The records of one batch from an offset on.
      *
      * @throws CorruptBatchException if the batch cannot be read

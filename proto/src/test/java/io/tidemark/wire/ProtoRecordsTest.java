@@ -41,7 +41,7 @@ class ProtoRecordsTest {
                     .setTimestampMs(timestampMs)
                     .build());
         }
-        assertThat(ProtoRecords.decode(batch)).isEqualTo(expected);
+        assertThat(ProtoRecords.decode(batch, Long.MIN_VALUE)).isEqualTo(expected);
         assertThat(ProtoRecords.decode(batch, 1005))
                 .isEqualTo(expected.stream().skip(5).toList());
     }

@@ -31,10 +31,6 @@ import io.tidemark.internal.BatchGrowth;
 import io.tidemark.internal.ExponentialBackoff;
 import io.tidemark.internal.StoredTimes;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.ClusterDelta;
-import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.TableChanges;
-import io.tidemark.metadata.image.Tables;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.text.internal.Names;
 import io.tidemark.wire.ReservedNames;
@@ -301,22 +297,6 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchTests nothingDependsOnTheLocale = ArchTests.in(LocaleRules.class);
-
-    /** The constructors without tables exist for compatibility. Copying an image with one would drop every row. */
-    @ArchTest
-    static final ArchRule copiesOfMetadataKeepTheirTables = noClasses()
-            .that()
-            .resideInAnyPackage("io.tidemark.metadata..", "io.tidemark.engine..")
-            .and()
-            .doNotBelongToAnyOf(ClusterImage.class, ClusterDelta.class)
-            .should()
-            .callConstructorWhere(DescribedPredicate.describe(
-                    "an image or delta is built without tables",
-                    call -> (call.getTargetOwner().isEquivalentTo(ClusterImage.class)
-                                    || call.getTargetOwner().isEquivalentTo(ClusterDelta.class))
-                            && call.getTarget().getRawParameterTypes().stream()
-                                    .noneMatch(type -> type.isEquivalentTo(Tables.class)
-                                            || type.isEquivalentTo(TableChanges.class))));
 
     /** The released codec must return every command as a {@link ClusterCommand}, including those that are not offered. */
     @ArchTest

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.pki.CertificateAuthority;
+import io.tidemark.pki.Validity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -44,8 +45,10 @@ final class SeaweedServer implements AutoCloseable {
     SeaweedServer(Path directory) throws IOException, GeneralSecurityException {
         assumeTrue(Files.isExecutable(WEED), "Run build/install-store-servers to install SeaweedFS");
         this.directory = Files.createDirectories(directory);
-        CertificateAuthority authority = CertificateAuthority.create("store");
-        authority.issueServer(List.of("127.0.0.1")).write(directory.resolve("s3.crt"), directory.resolve("s3.key"));
+        CertificateAuthority authority = CertificateAuthority.create("store", Validity.days(Validity.DEFAULT_CA_DAYS));
+        authority
+                .issueServer(List.of("127.0.0.1"), Validity.days(Validity.DEFAULT_DAYS))
+                .write(directory.resolve("s3.crt"), directory.resolve("s3.key"));
         KeyStore trusted = KeyStore.getInstance("JKS");
         trusted.load(null, null);
         trusted.setCertificateEntry("store", authority.certificate());

@@ -21,25 +21,6 @@ public final class ClientTls {
     }
 
     /**
-     * Loads and checks PEM files.
-     *
-     * @param ca the CAs to trust; null for the JVM's trust store
-     * @param certificate the client's certificate; null for none
-     * @param key its private key; null if that is in the certificate's file
-     * @param keyPassword decrypts the key
-     * @param verifyHost whether a server's certificate must name the host that was dialed
-     */
-    public static ClientTls load(
-            @Nullable Path ca,
-            @Nullable Path certificate,
-            @Nullable Path key,
-            @Nullable String keyPassword,
-            boolean verifyHost)
-            throws TlsException {
-        return load(ca, certificate, key, new StorePasswords(keyPassword, null, null), null, verifyHost);
-    }
-
-    /**
      * Loads and checks PEM files or stores. {@code ca} and {@code certificate} may be PKCS#12 or JKS files.
      *
      * @param revocations certificate revocation lists; null for none

@@ -22,9 +22,4 @@ public record NodeFiles(
         @Nullable Path clientCa,
         @Nullable Path keyPassword,
         @Nullable Path trustStorePassword,
-        @Nullable Path revocations) {
-    /** Files without passwords and revocation lists. */
-    public NodeFiles(Path certificate, Path key, Path nodeCa, @Nullable Path clientCa) {
-        this(certificate, key, nodeCa, clientCa, null, null, null);
-    }
-}
+        @Nullable Path revocations) {}

@@ -94,16 +94,6 @@ public final class NodeTls implements NodeDialer, AutoCloseable {
         this.listener = listener;
     }
 
-    /**
-     * Loads the files, and checks that other nodes will accept them.
-     *
-     * @param hosts the names and addresses under which other nodes reach this one
-     */
-    public static NodeTls load(NodeFiles files, int nodeId, Set<String> hosts, TlsMode mode, boolean plaintextClients)
-            throws TlsException {
-        return load(files, nodeId, hosts, mode, plaintextClients, TlsOptions.DEFAULT);
-    }
-
     /** Loads and checks the files of a node with other options than the defaults. */
     public static NodeTls load(
             NodeFiles files, int nodeId, Set<String> hosts, TlsMode mode, boolean plaintextClients, TlsOptions options)

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.CertifiedKey;
+import io.tidemark.pki.Validity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.Charset;
@@ -38,8 +39,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** SPIFFE nodes, uncommon key types, and listeners with a certificate of another CA. */
 class CompanyCertificatesTest {
     private static final String NODES = "spiffe://example.org/tidemark/";
-    private static final CertificateAuthority CA = CertificateAuthority.create("example.org");
-    private static final CertificateAuthority PUBLIC_CA = CertificateAuthority.create("public");
+    private static final CertificateAuthority CA =
+            CertificateAuthority.create("example.org", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private static final CertificateAuthority PUBLIC_CA =
+            CertificateAuthority.create("public", Validity.days(Validity.DEFAULT_CA_DAYS));
 
     private final Path directory;
     private final Path ca;
@@ -97,7 +100,7 @@ class CompanyCertificatesTest {
     private NodeTls node(CertifiedKey key, String identity, TlsProvider provider) throws IOException {
         Path file = file(key);
         NodeTls tls = NodeTls.load(
-                new NodeFiles(file, file, ca, ca),
+                new NodeFiles(file, file, ca, ca, null, null, null),
                 1,
                 Set.of("node"),
                 TlsMode.REQUIRE,
@@ -115,7 +118,7 @@ class CompanyCertificatesTest {
         SSLEngine accepted =
                 server.newGrpcServerHandler(UnpooledByteBufAllocator.DEFAULT).engine();
         TrialHandshake.run(
-                ClientTls.load(trusted, file(key), null, null, verifyHost)
+                ClientTls.load(trusted, file(key), null, new StorePasswords(null, null, null), null, verifyHost)
                         .grpcContext()
                         .newEngine(UnpooledByteBufAllocator.DEFAULT, "kafka.example", 1),
                 accepted);
@@ -125,7 +128,7 @@ class CompanyCertificatesTest {
     private NodeTls listener(NodeTls node, Path key, ListenerTls.Certificates certificates) throws IOException {
         return node.addListener(new ListenerTls(
                 "public",
-                new NodeFiles(key, key, ca, ca),
+                new NodeFiles(key, key, ca, ca, null, null, null),
                 "kafka.example",
                 true,
                 false,
@@ -213,7 +216,7 @@ class CompanyCertificatesTest {
     @Test
     void aListenerPresentsItsOwnCertificateAndKnowsNoNodes() throws Exception {
         NodeTls node = ordinaryNode(TlsProvider.AUTO);
-        Path key = file(PUBLIC_CA.issueServer(List.of("kafka.example")));
+        Path key = file(PUBLIC_CA.issueServer(List.of("kafka.example"), Validity.days(Validity.DEFAULT_DAYS)));
         CertifiedKey peer = CA.issueNode(2, List.of("b"));
 
         assertThat(connect(listener(node, key, ListenerTls.Certificates.USERS), publicCa, peer, true))
@@ -226,16 +229,18 @@ class CompanyCertificatesTest {
     @Test
     void aListenerReloadsOnlyACertificateThatNamesItsHost() throws Exception {
         NodeTls node = ordinaryNode(TlsProvider.AUTO);
-        Path key = file(PUBLIC_CA.issueServer(List.of("kafka.example")));
+        Path key = file(PUBLIC_CA.issueServer(List.of("kafka.example"), Validity.days(Validity.DEFAULT_DAYS)));
         NodeTls listener = listener(node, key, ListenerTls.Certificates.NONE);
         CertifiedKey user = CA.issueUser("alice");
 
-        CA.issueServer(List.of("other.example")).write(key);
+        CA.issueServer(List.of("other.example"), Validity.days(Validity.DEFAULT_DAYS))
+                .write(key);
         node.reload();
         assertThat(node.reloadError()).contains("is not valid for kafka.example, which the listener public advertises");
         assertThat(connect(listener, publicCa, user, true)).isEqualTo(TlsPeer.ANONYMOUS);
 
-        CA.issueServer(List.of("kafka.example")).write(key);
+        CA.issueServer(List.of("kafka.example"), Validity.days(Validity.DEFAULT_DAYS))
+                .write(key);
         node.reload();
         assertThat(node.reloadError()).isEmpty();
         assertThat(connect(listener, ca, user, true)).isEqualTo(TlsPeer.ANONYMOUS);

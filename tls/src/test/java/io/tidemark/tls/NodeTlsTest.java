@@ -44,9 +44,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeTlsTest {
     private static final String HOST = "node.example";
     private static final List<String> HOSTS = List.of(HOST);
-    private static final CertificateAuthority NODE_CA = CertificateAuthority.create("nodes");
-    private static final CertificateAuthority CLIENT_CA = CertificateAuthority.create("clients");
-    private static final CertificateAuthority FOREIGN_CA = CertificateAuthority.create("foreign");
+    private static final CertificateAuthority NODE_CA =
+            CertificateAuthority.create("nodes", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private static final CertificateAuthority CLIENT_CA =
+            CertificateAuthority.create("clients", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private static final CertificateAuthority FOREIGN_CA =
+            CertificateAuthority.create("foreign", Validity.days(Validity.DEFAULT_CA_DAYS));
     private static final CertifiedKey NODE = NODE_CA.issueNode(1, HOSTS);
 
     private final Path directory;
@@ -59,11 +62,14 @@ class NodeTlsTest {
                 directory.resolve("data/tls.crt"),
                 directory.resolve("data/tls.key"),
                 directory.resolve("nodes.crt"),
-                directory.resolve("clients.crt"));
+                directory.resolve("clients.crt"),
+                null,
+                null,
+                null);
         NODE_CA.writeCertificate(files.nodeCa());
         CLIENT_CA.writeCertificate(directory.resolve("clients.crt"));
         install(NODE);
-        tls = NodeTls.load(files, 1, Set.of(HOST), TlsMode.REQUIRE, false);
+        tls = NodeTls.load(files, 1, Set.of(HOST), TlsMode.REQUIRE, false, TlsOptions.DEFAULT);
     }
 
     @AfterEach
@@ -83,11 +89,17 @@ class NodeTlsTest {
 
     private ClientTls client(CertifiedKey key) throws IOException {
         key.write(directory.resolve("client.pem"));
-        return ClientTls.load(files.nodeCa(), directory.resolve("client.pem"), null, null, true);
+        return ClientTls.load(
+                files.nodeCa(),
+                directory.resolve("client.pem"),
+                null,
+                new StorePasswords(null, null, null),
+                null,
+                true);
     }
 
     private ClientTls anonymous(boolean verifyHost) throws IOException {
-        return ClientTls.load(files.nodeCa(), null, null, null, verifyHost);
+        return ClientTls.load(files.nodeCa(), null, null, new StorePasswords(null, null, null), null, verifyHost);
     }
 
     /** Returns the server's session. */
@@ -137,7 +149,7 @@ class NodeTlsTest {
                 "belongs to node 2",
                 NODE_CA.issueNode(2, HOSTS),
                 "URI:tidemark://node/1",
-                NODE_CA.issueServer(HOSTS),
+                NODE_CA.issueServer(HOSTS, Validity.days(Validity.DEFAULT_DAYS)),
                 "matching " + HOST,
                 NODE_CA.issueNode(1, List.of("other.example")),
                 "is not trusted",
@@ -259,7 +271,7 @@ class NodeTlsTest {
         NodeFiles withList = new NodeFiles(
                 files.certificate(), files.key(), files.nodeCa(), files.clientCa(), null, null, revoke(CLIENT_CA));
         List<String> closed = new ArrayList<>();
-        try (NodeTls revoking = NodeTls.load(withList, 1, Set.of(HOST), TlsMode.REQUIRE, false)) {
+        try (NodeTls revoking = NodeTls.load(withList, 1, Set.of(HOST), TlsMode.REQUIRE, false, TlsOptions.DEFAULT)) {
             SSLSession session = connect(client(alice), HOST);
             SSLSession other = connect(client(CLIENT_CA.issueUser("bob")), HOST);
             revoking.watch(session, revoking.identify(session), () -> closed.add("alice"));
@@ -305,7 +317,8 @@ class NodeTlsTest {
 
     @Test
     void aCasNewKeyDoesNotCountAsAnIntermediate() throws Exception {
-        CertificateAuthority rolledOver = CertificateAuthority.create("clients");
+        CertificateAuthority rolledOver =
+                CertificateAuthority.create("clients", Validity.days(Validity.DEFAULT_CA_DAYS));
         CertifiedKey user = rolledOver.issueUser("dave");
         List<X509Certificate> chain = List.of(user.certificate(), intermediate(CLIENT_CA, rolledOver.certificate()));
 

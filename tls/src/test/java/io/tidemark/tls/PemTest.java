@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.CertifiedKey;
+import io.tidemark.pki.Validity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PemTest {
-    private static final CertifiedKey USER = CertificateAuthority.create("ca").issueUser("alice");
+    private static final CertifiedKey USER = CertificateAuthority.create("ca", Validity.days(Validity.DEFAULT_CA_DAYS))
+            .issueUser("alice");
 
     private final Path directory;
 
@@ -119,7 +121,7 @@ class PemTest {
         Path encrypted = directory.resolve("encrypted");
 
         NodeMaterial node = NodeMaterial.load(
-                new NodeFiles(certificate, directory.resolve("key"), certificate, null),
+                new NodeFiles(certificate, directory.resolve("key"), certificate, null, null, null, null),
                 7,
                 Set.of("a.nodes.example", "::1", "[::1]"),
                 TlsOptions.DEFAULT);

@@ -62,11 +62,6 @@ public final class Layout {
         return String.format(Locale.ROOT, "%s%020d", ACLS, seenMs);
     }
 
-    /** The key of an ACL snapshot's second copy. The journal lists no snapshots, so only the copy reveals a loss. */
-    public static String aclCopy(long seenMs) {
-        return String.format(Locale.ROOT, "%s%020d", ACL_COPIES, seenMs);
-    }
-
     public static String groups(long takenMs) {
         return String.format(Locale.ROOT, "%s%020d", GROUPS, takenMs);
     }

@@ -216,13 +216,6 @@ public final class Repository {
         chunks.forEach(chunk -> action.accept(chunk, decode(pack, chunk, stored, chunk.position() - first.position())));
     }
 
-    /** Lists the store once, and returns a test for whether a pack was in the listing. */
-    public Predicate<Pack> listPresentPacks() {
-        ObjectSet present = new ObjectSet();
-        storage.store().forEach(Layout.PACKS, entry -> present.add(entry.key()));
-        return pack -> present.contains(pack.key());
-    }
-
     /** Like {@link #listPresentPacks}, but lists a directory of packs only when the test first needs it. Not thread-safe. */
     public Predicate<Pack> listPresentPacksOnDemand() {
         ObjectSet present = new ObjectSet();

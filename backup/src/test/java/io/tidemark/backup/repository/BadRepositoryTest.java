@@ -146,7 +146,7 @@ class BadRepositoryTest {
         source.logs("orders").get(0).fill(1);
         ObjectStore full = new HookedStore(store, call -> {
             if (call.startsWith("create packs/")) {
-                throw new StoreException(StoreException.Kind.FULL, "No space left on device");
+                throw new StoreException(StoreException.Kind.FULL, "No space left on device", null);
             }
         });
         assertThatThrownBy(() -> source.backUp(full)).hasMessage("No space left on device");

@@ -69,7 +69,7 @@ class GoldenRepositoryTest {
     private ObjectStore write(@Nullable String passphrase) {
         ObjectStore store = new HookedStore(new MemoryStore(), call -> {
             if (call.startsWith("delete")) {
-                throw new StoreException(StoreException.Kind.DENIED, "append only");
+                throw new StoreException(StoreException.Kind.DENIED, "append only", null);
             }
         });
         store.createIfAbsent(

@@ -104,7 +104,7 @@ class InterruptionTest {
             AtomicInteger left = new AtomicInteger(step);
             ObjectStore crashing = beforeSteps(store, () -> {
                 if (left.getAndDecrement() <= 0) {
-                    throw new StoreException(StoreException.Kind.UNAVAILABLE, "crashed");
+                    throw new StoreException(StoreException.Kind.UNAVAILABLE, "crashed", null);
                 }
             });
             assertThatThrownBy(() -> operation.accept(crashing)).hasMessage("crashed");

@@ -66,7 +66,7 @@ class PruneTest {
     void lockedObjectsAreReportedAndDeletedLater() {
         ObjectStore locked = new HookedStore(store, call -> {
             if (call.startsWith("delete")) {
-                throw new StoreException(StoreException.Kind.LOCKED, "locked");
+                throw new StoreException(StoreException.Kind.LOCKED, "locked", null);
             }
         });
         source.backUp(locked);

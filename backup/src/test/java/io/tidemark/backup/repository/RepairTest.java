@@ -155,7 +155,7 @@ class RepairTest {
             try {
                 Repair.run(
                         HookedStore.atStep(copy, left, () -> {
-                            throw new StoreException(StoreException.Kind.UNAVAILABLE, "crashed");
+                            throw new StoreException(StoreException.Kind.UNAVAILABLE, "crashed", null);
                         }),
                         null);
                 return;

@@ -103,7 +103,7 @@ class RepositoryCostTest {
     void withoutDeletionsCommitsListAsMuchAsEverAndOpeningSkipsTheOldJournal() {
         ObjectStore appendOnly = new HookedStore(counted, call -> {
             if (call.startsWith("delete")) {
-                throw new StoreException(StoreException.Kind.DENIED, "append only");
+                throw new StoreException(StoreException.Kind.DENIED, "append only", null);
             }
         });
         RepositoryWriter writer =

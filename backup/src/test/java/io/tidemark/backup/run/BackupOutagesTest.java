@@ -125,7 +125,7 @@ class BackupOutagesTest {
     private ObjectStore failingAt(String prefix) {
         return new HookedStore(store, call -> {
             if (down.get() && call.startsWith(prefix)) {
-                throw new StoreException(failure, failure == StoreException.Kind.UNAVAILABLE ? "503" : "refused");
+                throw new StoreException(failure, failure == StoreException.Kind.UNAVAILABLE ? "503" : "refused", null);
             }
         });
     }

@@ -43,7 +43,7 @@ class StoreErrorsTest {
         orders.fill(1);
 
         for (String call : List.of("get config", "create packs", "list packs")) {
-            assertThatThrownBy(() -> source.backUp(failing(call, 1, new StoreException(kind, "refused"))))
+            assertThatThrownBy(() -> source.backUp(failing(call, 1, new StoreException(kind, "refused", null))))
                     .hasMessage("refused");
 
             assertThat(source.reported(store.location()).values()).containsExactly(pointMs);
@@ -56,7 +56,7 @@ class StoreErrorsTest {
         backUp();
         orders.fill(1);
 
-        follow(failing(call, 2, new StoreException(Kind.MISCONFIGURED, "HTTP 400")));
+        follow(failing(call, 2, new StoreException(Kind.MISCONFIGURED, "HTTP 400", null)));
 
         assertThat(source.reported(store.location()).values()).containsExactly(source.nowMs());
         Stored.assertEquals(store, source);
@@ -66,7 +66,8 @@ class StoreErrorsTest {
     void aWrongLocationEndsAContinuousBackupAtItsStart() {
         long pointMs = backUp();
 
-        assertThatThrownBy(() -> follow(failing("get config", 1, new StoreException(Kind.MISCONFIGURED, "HTTP 301"))))
+        assertThatThrownBy(() ->
+                        follow(failing("get config", 1, new StoreException(Kind.MISCONFIGURED, "HTTP 301", null))))
                 .hasMessage("HTTP 301");
 
         assertThat(source.reported(store.location()).values()).containsExactly(pointMs);
@@ -76,7 +77,8 @@ class StoreErrorsTest {
     void aDeletedBucketIsALoss() {
         backUp();
         orders.fill(1);
-        StoreException gone = new StoreException(Kind.MISCONFIGURED, "gone", new StoreException(Kind.NOT_FOUND, ""));
+        StoreException gone =
+                new StoreException(Kind.MISCONFIGURED, "gone", new StoreException(Kind.NOT_FOUND, "", null));
 
         assertThatThrownBy(() -> follow(failing("create packs", 1, gone))).isSameAs(gone);
 
@@ -94,7 +96,7 @@ class StoreErrorsTest {
                 target -> Prune.run(Repository.open(target, null), 0, Duration.ZERO));
 
         for (String call : List.of("get packs", "get indexes", "get checkpoints", "list summaries")) {
-            ObjectStore refusing = failing(call, Integer.MAX_VALUE, new StoreException(kind, "refused"));
+            ObjectStore refusing = failing(call, Integer.MAX_VALUE, new StoreException(kind, "refused", null));
             commands.forEach(command ->
                     assertThatThrownBy(() -> command.accept(refusing)).hasMessage("refused"));
         }

@@ -9,6 +9,7 @@ import io.tidemark.pki.ClusterAuthorities;
 import io.tidemark.pki.Validity;
 import io.tidemark.security.Acls;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclOperation;
 import io.tidemark.v1.AclResourceType;
@@ -64,7 +65,7 @@ public final class ClusterCredentials {
     }
 
     private SSLSocketFactory sockets(Path identity) throws IOException {
-        return ClientTls.load(files.nodeCa(), identity, null, null, true)
+        return ClientTls.load(files.nodeCa(), identity, null, new StorePasswords(null, null, null), null, true)
                 .jdkContext()
                 .getSocketFactory();
     }

@@ -4,6 +4,7 @@ package io.tidemark.chaos.process;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeDialer;
 
 /** Connects the harness to the metadata stream of a cluster. */
 public final class MetadataStreams {
@@ -17,7 +18,8 @@ public final class MetadataStreams {
                     cluster.nodes().stream()
                             .map(node -> new Endpoint(
                                     node.reachedHost(), node.reachedPorts().broker()))
-                            .toList());
+                            .toList(),
+                    NodeDialer.PLAINTEXT);
         }
     }
 }

@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,7 @@ class SoakFiguresTest {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 }

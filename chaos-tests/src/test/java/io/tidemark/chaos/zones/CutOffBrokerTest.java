@@ -170,7 +170,7 @@ class CutOffBrokerTest {
 
     private static void assertDoctorNames(ProcessCluster cluster, int victim) {
         try (Admin misled = Admin.create(ClientConfig.of(cluster.plan(victim).address()))) {
-            List<Finding> findings = new Diagnostics(misled).doctor(List.of());
+            List<Finding> findings = new Diagnostics(misled).doctor(List.of(), Diagnostics.BACKUP_MAX_AGE);
 
             assertThat(findings)
                     .extracting(Finding::code)

@@ -114,12 +114,8 @@ public record ClusterLayout(
         }
     }
 
-    /** Writes configurations and formats data directories; last the file that makes it a cluster. */
-    void create() throws IOException {
-        create(new NodeSettings(Map.of()));
-    }
-
-    /** As {@link #create()}, with the user's settings for every node. Writes nothing if they are invalid. */
+    /** Writes each node's configuration with the user's settings, formats its data directory, and last writes the cluster's file.
+     * Writes nothing if the settings are invalid. */
     void create(NodeSettings settings) throws IOException {
         LocalSecurity security = new LocalSecurity(this);
         if (isSecure) {

@@ -22,11 +22,6 @@ import org.jspecify.annotations.Nullable;
 public record LocalNode(int nodeId, Path directory, int clientPort, int quorumPort, int metricsPort, int kafkaPort) {
     static final String HOST = "127.0.0.1";
 
-    /** A node without a Kafka listener. */
-    public LocalNode(int nodeId, Path directory, int clientPort, int quorumPort, int metricsPort) {
-        this(nodeId, directory, clientPort, quorumPort, metricsPort, 0);
-    }
-
     /** Where Kafka clients reach it according to its configuration, which the user may have edited; null without a listener. */
     @Nullable
     String kafkaAddress() {

@@ -34,11 +34,6 @@ public final class Planner {
     private final Set<Integer> live = new TreeSet<>();
     private final Set<Integer> available = new TreeSet<>();
 
-    /** Takes all brokers and all topics of a cluster. */
-    public Planner(List<BrokerDescription> brokers, List<TopicDescription> topics) {
-        this(DescribeClusterResponse.newBuilder().addAllBrokers(brokers).build(), topics);
-    }
-
     /** The same for a cluster that may span two sites. */
     public Planner(DescribeClusterResponse cluster, List<TopicDescription> topics) {
         this.topics = topics;

@@ -36,11 +36,6 @@ public final class LogRanges {
         return new LogRanges(consumer.beginningOffsets(ends.keySet()), ends);
     }
 
-    /** Returns the end of every partition, at the consumer's isolation level. */
-    public Map<TopicPartition, Long> ends() {
-        return ends;
-    }
-
     /** Returns the log start offset. */
     public long start(TopicPartition partition) {
         return Objects.requireNonNull(starts.get(partition));

@@ -4,7 +4,6 @@ package io.tidemark.cli.record;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.console.schema.internal.Decoding;
-import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,17 +25,6 @@ final class RecordWriter {
     private final boolean terminal;
     private final byte @Nullable [] keySeparator;
     private final DecodedRecords decoded;
-
-    /**
-     * Prints to {@code out}.
-     *
-     * @param json whether each line is a JSON object
-     * @param keySeparator printed after the key; null when keys are not printed
-     * @param terminal whether {@code out} is a terminal, which a record must not control
-     */
-    RecordWriter(OutputStream out, boolean json, @Nullable String keySeparator, boolean terminal) {
-        this(out, json, keySeparator, terminal, new DecodedRecords(RecordDecoder.NONE, warning -> {}));
-    }
 
     /** Prints the JSON of the keys and values that can be decoded. */
     RecordWriter(

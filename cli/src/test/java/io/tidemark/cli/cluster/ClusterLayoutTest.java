@@ -39,7 +39,7 @@ class ClusterLayoutTest {
 
     private ClusterLayout create() throws IOException {
         ClusterLayout layout = ClusterLayout.plan(directory, "the-cluster", PortPlan.of(3, 9092, new Random(1)));
-        layout.create();
+        layout.create(new NodeSettings(Map.of()));
         return layout;
     }
 
@@ -57,7 +57,7 @@ class ClusterLayoutTest {
         ClusterLayout layout = ClusterLayout.plan(directory, "the-cluster", PortPlan.of(5, 9092, new Random(1)))
                 .acrossTwoSites();
 
-        layout.create();
+        layout.create(new NodeSettings(Map.of()));
 
         assertThat(ClusterLayout.read(directory)).isEqualTo(layout);
         assertThat(layout.site("west")).extracting(LocalNode::nodeId).containsExactly(3, 4);
@@ -102,7 +102,7 @@ class ClusterLayoutTest {
         ClusterLayout layout = ClusterLayout.plan(odd, "the-cluster", PortPlan.of(1, 9092, new Random(1)))
                 .secured();
 
-        layout.create();
+        layout.create(new NodeSettings(Map.of()));
 
         assertThat(ClusterLayout.read(odd).isSecure()).isTrue();
         assertThat(Files.readAllLines(layout.node(1).configFile()))
@@ -113,7 +113,8 @@ class ClusterLayoutTest {
         }
         assertThat(Files.getPosixFilePermissions(Path.of(kafka.getProperty("ssl.keystore.location"))))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThatThrownBy(layout::create).hasMessageContaining("certs already exists");
+        assertThatThrownBy(() -> layout.create(new NodeSettings(Map.of())))
+                .hasMessageContaining("certs already exists");
     }
 
     @Test
@@ -134,7 +135,7 @@ class ClusterLayoutTest {
     void aNewClusterCreatesTopicsOnDemandAndHasNoSecondPortForKafka() throws IOException {
         ClusterLayout layout = ClusterLayout.plan(
                 directory, "the-cluster", PortPlan.of(1, 9092, new Random(1)).withKafkaOnClientPorts());
-        layout.create();
+        layout.create(new NodeSettings(Map.of()));
 
         assertThat(layout.node(1).kafkaPort()).isEqualTo(9092);
         assertThat(TextFiles.readProperties(layout.node(1).configFile()))
@@ -262,7 +263,7 @@ class ClusterLayoutTest {
         assertThat(create().kafkaBootstrap()).isEqualTo("127.0.0.1:9092,127.0.0.1:9093,127.0.0.1:9094");
         PortPlan ports = PortPlan.of(2, 19_092, new Random(1));
         ClusterLayout layout = ClusterLayout.plan(directory.resolve("other"), "other", ports.withKafka(9092));
-        layout.create();
+        layout.create(new NodeSettings(Map.of()));
 
         assertThat(ClusterLayout.read(layout.directory())).isEqualTo(layout);
         assertThat(layout.kafkaBootstrap()).isEqualTo("127.0.0.1:9092,127.0.0.1:9093");

@@ -20,7 +20,7 @@ class NodeProcessTest {
     private final LocalNode node;
 
     NodeProcessTest(@TempDir Path directory) {
-        this.node = new LocalNode(1, directory, 1, 2, 3);
+        this.node = new LocalNode(1, directory, 1, 2, 3, 0);
     }
 
     @Test

@@ -23,7 +23,7 @@ class ReadinessProbeTest {
                 exchange.getResponseBody().write("no metadata yet\n".getBytes(StandardCharsets.UTF_8));
             }
         });
-        LocalNode node = new LocalNode(1, Path.of(""), 0, 0, server.getAddress().getPort());
+        LocalNode node = new LocalNode(1, Path.of(""), 0, 0, server.getAddress().getPort(), 0);
         server.start();
         try {
             assertThat(ReadinessProbe.notReady(node)).isEqualTo("is not ready: no metadata yet");

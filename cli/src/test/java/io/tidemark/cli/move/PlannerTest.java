@@ -46,7 +46,11 @@ class PlannerTest {
 
     private static List<List<Integer>> rebalanced(String racks, List<List<Integer>> before) {
         List<List<Integer>> after = new ArrayList<>(before);
-        new Planner(brokers(racks), topic(before))
+        new Planner(
+                        DescribeClusterResponse.newBuilder()
+                                .addAllBrokers(brokers(racks))
+                                .build(),
+                        topic(before))
                 .rebalance(Map.of())
                 .forEach(move -> after.set(move.getPartition(), move.getReplicasList()));
         return after;
@@ -113,7 +117,12 @@ class PlannerTest {
     void theSmallerPartitionMoves() {
         Map<TopicPartition, Long> sizes = Map.of(new TopicPartition("t", 0), 9L, new TopicPartition("t", 1), 1L);
 
-        assertThat(new Planner(brokers("aa"), topic(List.of(List.of(0), List.of(0)))).rebalance(sizes))
+        assertThat(new Planner(
+                                DescribeClusterResponse.newBuilder()
+                                        .addAllBrokers(brokers("aa"))
+                                        .build(),
+                                topic(List.of(List.of(0), List.of(0))))
+                        .rebalance(sizes))
                 .extracting(Reassignment::getPartition)
                 .containsExactly(1);
     }

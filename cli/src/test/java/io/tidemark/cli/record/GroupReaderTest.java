@@ -11,6 +11,7 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -90,7 +91,11 @@ class GroupReaderTest {
     private String consume(String topic, int recordsMax, RecordPrinter.Pipe reader) throws IOException {
         pipe.reset();
         Terminal terminal = new Terminal(pipe, OutputStream.nullOutputStream(), false, false);
-        RecordPrinter printer = new RecordPrinter(terminal, new RecordWriter(pipe, false, null, false), pipe, reader);
+        RecordPrinter printer = new RecordPrinter(
+                terminal,
+                new RecordWriter(pipe, false, null, false, new DecodedRecords(RecordDecoder.NONE, warning -> {})),
+                pipe,
+                reader);
         try (GroupConsumer consumer = member(topic)) {
             new GroupReader(printer, nanos::get).copy(consumer, topic, RebalanceListener.NONE, recordsMax);
         }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.tidemark.client.Header;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +19,7 @@ class RecordWriterTest {
 
     private static byte[] print(byte[] bytes, boolean json, boolean terminal) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new RecordWriter(out, json, "=", terminal)
+        new RecordWriter(out, json, "=", terminal, new DecodedRecords(RecordDecoder.NONE, warning -> {}))
                 .write(new ConsumerRecord("t", 0, 0, 0, bytes, bytes, List.of(new Header(HOSTILE, bytes))));
         return out.toByteArray();
     }

@@ -57,10 +57,6 @@ final class FetchState {
      */
     private record NearReplica(NodeAddress address, int leaderEpoch) {}
 
-    FetchState(TopicPartition partition, OffsetReset initialReset) {
-        this(partition, initialReset, null);
-    }
-
     FetchState(TopicPartition partition, OffsetReset initialReset, @Nullable ByteString assignedTopicId) {
         this.assignedTopicId = assignedTopicId;
         this.partition = partition;

@@ -36,7 +36,7 @@ public final class SteppedReader {
 
     /** Starts without a position. {@code refresh} runs when the topic's metadata may be stale. */
     public SteppedReader(TopicPartition partition, Runnable refresh) {
-        state = new FetchState(partition, OffsetReset.EARLIEST);
+        state = new FetchState(partition, OffsetReset.EARLIEST, null);
         decisions = new FetchDecisions(new KnownLeaders(refresh), OffsetReset.EARLIEST, true);
     }
 

@@ -51,12 +51,6 @@ final class ProduceStreams {
         return stream != null && stream.isOpen() ? stream : null;
     }
 
-    @Nullable
-    ProduceStream byId(int brokerId, long streamId) {
-        Link link = links.get(brokerId);
-        return link != null && link.stream != null && link.stream.streamId == streamId ? link.stream : null;
-    }
-
     List<ProduceStream> all() {
         List<ProduceStream> streams = new ArrayList<>();
         for (Link link : links.values()) {

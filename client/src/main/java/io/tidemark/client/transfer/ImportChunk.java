@@ -13,10 +13,6 @@ import java.util.List;
  * @param logStartOffset the log start is raised to here, after filling if necessary; 0 to leave it
  */
 public record ImportChunk(long expectedEndOffset, RawBatches batches, long fillToOffset, long logStartOffset) {
-    /** Only batches. */
-    public ImportChunk(long expectedEndOffset, RawBatches batches) {
-        this(expectedEndOffset, batches, 0, 0);
-    }
 
     /** Where the log ends after this chunk, which is the expected end of the next one. */
     public long endOffset() {

@@ -18,8 +18,6 @@ import java.util.List;
  * @param approximateEndOffset batches that begin below this offset may have approximate arrival times; 0 if all are exact
  */
 public record RawBatches(ByteString bytes, List<Long> arrivalTimesMs, long approximateEndOffset) {
-    /** No batches. */
-    public static final RawBatches EMPTY = new RawBatches(ByteString.EMPTY, List.of(), 0);
 
     /** Wraps the buffer's remaining bytes without a copy; they must not change while this is in use. */
     public static RawBatches wrap(ByteBuffer bytes, long[] arrivalTimesMs, long approximateEndOffset) {

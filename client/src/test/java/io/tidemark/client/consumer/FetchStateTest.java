@@ -20,7 +20,7 @@ class FetchStateTest {
 
     @Test
     void anIdThatABrokerRefusedIsNotTakenFromOldMetadataAfterASeek() {
-        FetchState state = new FetchState(new TopicPartition("orders", 0), OffsetReset.NONE);
+        FetchState state = new FetchState(new TopicPartition("orders", 0), OffsetReset.NONE, null);
         state.onTopicId(OLD);
 
         state.onTopicIdRefused(1_000);
@@ -33,7 +33,7 @@ class FetchStateTest {
     @Test
     void aPartitionThatIsHeldBackKeepsItsRecordsAndNothingOfTheAnswerThatTheyCameWith() {
         TopicPartition partition = new TopicPartition("orders", 0);
-        FetchState state = new FetchState(partition, OffsetReset.NONE);
+        FetchState state = new FetchState(partition, OffsetReset.NONE, null);
         state.seek(0);
         ByteBuffer answer = batches(0, 3, 2);
         state.onChunk(Objects.requireNonNull(RecordChunk.of(partition, List.of(answer))));
@@ -75,7 +75,7 @@ class FetchStateTest {
 
     @Test
     void aBrokerThatWasBehindItselfDoesNotBarTheRightIdForEver() {
-        FetchState state = new FetchState(new TopicPartition("orders", 0), OffsetReset.NONE);
+        FetchState state = new FetchState(new TopicPartition("orders", 0), OffsetReset.NONE, null);
         state.onTopicId(NEW);
 
         state.onTopicIdRefused(1_000);

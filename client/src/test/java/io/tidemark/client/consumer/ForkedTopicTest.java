@@ -24,7 +24,7 @@ class ForkedTopicTest {
     private static final ByteString WEST = ByteString.copyFromUtf8("west");
 
     private final Site site = new Site();
-    private final FetchState state = new FetchState(new TopicPartition("orders", 0), OffsetReset.LATEST);
+    private final FetchState state = new FetchState(new TopicPartition("orders", 0), OffsetReset.LATEST, null);
     private final FetchDecisions decisions = new FetchDecisions(site, OffsetReset.LATEST, true);
 
     @Test

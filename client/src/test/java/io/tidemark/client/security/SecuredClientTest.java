@@ -56,8 +56,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SecuredClientTest {
     private static final List<String> LOOPBACK = List.of("127.0.0.1");
-    private static final CertificateAuthority CA = CertificateAuthority.create("ca");
-    private static final CertifiedKey GOOD = CA.issueServer(LOOPBACK);
+    private static final CertificateAuthority CA =
+            CertificateAuthority.create("ca", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private static final CertifiedKey GOOD = CA.issueServer(LOOPBACK, Validity.days(Validity.DEFAULT_DAYS));
     private static final CertifiedKey EXPIRED = CA.issueServer(LOOPBACK, Validity.expired());
     private static final TopicPartition FIRST = new TopicPartition("t", 0);
     private static final Duration LONG = Duration.ofMinutes(10);
@@ -77,9 +78,10 @@ class SecuredClientTest {
                         "has expired",
                         EXPIRED,
                         "another host",
-                        CA.issueServer(List.of("other.invalid")),
+                        CA.issueServer(List.of("other.invalid"), Validity.days(Validity.DEFAULT_DAYS)),
                         "not trusted",
-                        CertificateAuthority.create("other").issueServer(LOOPBACK))
+                        CertificateAuthority.create("other", Validity.days(Validity.DEFAULT_CA_DAYS))
+                                .issueServer(LOOPBACK, Validity.days(Validity.DEFAULT_DAYS)))
                 .forEach((reason, key) -> {
                     try (FakeCluster cluster = cluster(key);
                             Admin admin = Admin.create(config(cluster))) {
@@ -160,7 +162,9 @@ class SecuredClientTest {
     @Tag("full")
     void aRejectedClientPresentsItsReplacedCertificate() throws IOException {
         Path file = directory.resolve("user.pem");
-        CertificateAuthority.create("ca").issueUser("alice").write(file);
+        CertificateAuthority.create("ca", Validity.days(Validity.DEFAULT_CA_DAYS))
+                .issueUser("alice")
+                .write(file);
         try (FakeCluster cluster = cluster(GOOD);
                 Admin admin = Admin.create(config(cluster).with("ssl.certificate.location", file.toString()))) {
             assertThatThrownBy(admin::listTopics).hasMessageContaining("rejected the client certificate");

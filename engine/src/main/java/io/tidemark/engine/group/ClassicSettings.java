@@ -17,10 +17,5 @@ public record ClassicSettings(
         boolean allowsUpgrade,
         boolean allowsDowngrade) {
     /** The same values as in Kafka. */
-    public static final ClassicSettings DEFAULTS = new ClassicSettings(6_000, 1_800_000, 3_000);
-
-    /** Groups may change their protocol in both directions. */
-    public ClassicSettings(int minSessionTimeoutMs, int maxSessionTimeoutMs, int initialRebalanceDelayMs) {
-        this(minSessionTimeoutMs, maxSessionTimeoutMs, initialRebalanceDelayMs, true, true);
-    }
+    public static final ClassicSettings DEFAULTS = new ClassicSettings(6_000, 1_800_000, 3_000, true, true);
 }

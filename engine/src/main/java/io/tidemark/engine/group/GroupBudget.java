@@ -34,16 +34,6 @@ public final class GroupBudget {
         boolean allows(long held, long used, long capacity);
     }
 
-    /** Allows {@code limitBytes} for groups and offsets, and half as much for members, shared by up to so many coordinators. */
-    public GroupBudget(long limitBytes, int coordinators) {
-        this(limitBytes, coordinators, (held, used, capacity) -> true);
-    }
-
-    /** Also keeps the groups of each user within a share. A group counts for the first user that changes it. */
-    public GroupBudget(long limitBytes, int coordinators, Share share) {
-        this(limitBytes, coordinators, share, Account.ALONE);
-    }
-
     /**
      * Also shares memory with the node's other budgets.
      *

@@ -13,8 +13,6 @@ public record GroupEpoch(int groupEpoch, long emptySinceMs, String assignor, boo
     /** Of a group with members. */
     public static final long NOT_EMPTY = -1;
 
-    static final GroupEpoch NONE = new GroupEpoch(0, NOT_EMPTY, "");
-
     /** Of a consumer group. */
     public GroupEpoch(int groupEpoch, long emptySinceMs, String assignor) {
         this(groupEpoch, emptySinceMs, assignor, false);

@@ -41,11 +41,6 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return budget.ceiling(heapBytes, directBytes);
     }
 
-    /** The unit of the budgets whose bytes pass through both the heap and direct memory. */
-    public long transferBytes() {
-        return of(Budget.FETCH);
-    }
-
     /** Writes that are not acknowledged yet. */
     public long produceBytes() {
         return of(Budget.PRODUCE);
@@ -56,19 +51,9 @@ public record MemoryLimits(long heapBytes, long directBytes) {
         return of(Budget.LARGE_RECEIVE);
     }
 
-    /** The state of open fetches, offset look-ups and deletions. */
-    public long openRequestBytes() {
-        return of(Budget.OPEN);
-    }
-
     /** Batches that stay on the heap after their append, for followers and consumers at the log end. */
     public long recentBatchBytes() {
         return of(Budget.RECENT_BATCHES);
-    }
-
-    /** Groups and their committed offsets. Members get half as much again. */
-    public long groupBytes() {
-        return of(Budget.GROUP_OFFSETS);
     }
 
     /** Transactional ids. The participants of their open transactions get half as much again. */

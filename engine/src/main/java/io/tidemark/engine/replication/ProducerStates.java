@@ -199,11 +199,6 @@ public final class ProducerStates {
         }
     }
 
-    /** Takes a batch that is in the log; no validation. Batches without a producer id are ignored. */
-    public void replay(ByteBuffer batch) {
-        replay(batch, UNKNOWN_TIME);
-    }
-
     /** As {@link #replay(ByteBuffer)}, with the batch's arrival time in epoch milliseconds; negative if unknown. */
     public void replay(ByteBuffer batch, long arrivalMs) {
         append(batch, ProducerWindow.NOT_TIMED, arrivalMs);

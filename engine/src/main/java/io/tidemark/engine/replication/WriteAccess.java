@@ -13,20 +13,6 @@ package io.tidemark.engine.replication;
  */
 public record WriteAccess(
         Mode mode, String owner, boolean exactArrivals, Truncation truncation, long forkOffset, long resumeOffset) {
-    /** For a partition without an offset gap. */
-    public WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation, long forkOffset) {
-        this(mode, owner, exactArrivals, truncation, forkOffset, 0);
-    }
-
-    /** For a partition that has not been promoted. */
-    public WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation) {
-        this(mode, owner, exactArrivals, truncation, 0);
-    }
-
-    /** For a partition that no failback has truncated. */
-    public WriteAccess(Mode mode, String owner, boolean exactArrivals) {
-        this(mode, owner, exactArrivals, Truncation.NONE);
-    }
 
     /** The records from the offset on are void if their leader epoch is lower than this one. */
     public record Truncation(long offset, int leaderEpoch) {
@@ -35,7 +21,8 @@ public record WriteAccess(
     }
 
     /** Every partition of a cluster whose feature level has no topic states. */
-    public static final WriteAccess LEGACY = new WriteAccess(Mode.PRODUCE, "", false);
+    public static final WriteAccess LEGACY =
+            new WriteAccess(Mode.PRODUCE, "", false, WriteAccess.Truncation.NONE, 0, 0);
 
     /** The source of appends. */
     public enum Mode {

@@ -41,17 +41,6 @@ public record DataPath(
     private static final int REQUEST_BYTES = 2_560;
     private static final int PARTITION_BYTES = 512;
 
-    /** Without quotas. */
-    public DataPath(
-            PartitionDirectory directory,
-            Supplier<ClusterImage> image,
-            Authorizer authorizer,
-            NodeMemory memory,
-            EngineMetrics metrics,
-            Executor decoding) {
-        this(directory, image, authorizer, memory, metrics, decoding, ClientQuotas.none());
-    }
-
     /** Resolves topics. Its hints name no leader for the partitions that this broker has withdrawn from. */
     public TopicAccess topics() {
         return new TopicAccess(image, authorizer, "", key -> directory.hasWithdrawnFrom(key));

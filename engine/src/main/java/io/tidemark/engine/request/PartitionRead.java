@@ -170,11 +170,6 @@ final class PartitionRead {
         return wanted.getFetchOffset();
     }
 
-    /** Where the last read ended. */
-    long endOffset() {
-        return endOffset;
-    }
-
     int maxBytes() {
         return wanted.getMaxBytes() <= 0 ? DEFAULT_MAX_BYTES : wanted.getMaxBytes();
     }

@@ -3,7 +3,6 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,11 +31,6 @@ final class HighWatermarkHints {
 
     private HighWatermarkHints(HintFile file) {
         this.file = file;
-    }
-
-    /** Loads the hints; empty if the file is missing or unreadable. */
-    static HighWatermarkHints load(Path file) {
-        return load(HintFile.at(file));
     }
 
     /** Loads the hints; empty if there are none or they are unreadable. */

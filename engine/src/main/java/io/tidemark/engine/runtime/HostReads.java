@@ -123,16 +123,6 @@ final class HostReads {
         nextHotFromOffset = offset;
     }
 
-    /** Reads a log without transactions and responds to the fetch. */
-    void serve(Effect.ServeFetch effect, ReadReply reply) {
-        serve(effect, reply, MarkerIndex.EMPTY);
-    }
-
-    /** Reads a log without a cut and responds to the fetch. */
-    void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index) {
-        serve(effect, reply, index, ReaderCut.NONE);
-    }
-
     /** Reads the log and responds to the fetch. */
     void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut) {
         reply.beforeRead(log);

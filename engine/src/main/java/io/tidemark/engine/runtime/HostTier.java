@@ -196,10 +196,6 @@ final class HostTier {
         return leader == null || !leader.isCurrent() || !leader.hasChecked();
     }
 
-    TierReads reads() {
-        return reads;
-    }
-
     TierStatus status(long nowMs) {
         long endOffset = row.getClosed() ? 0 : row.getContent().getEndOffset();
         PartitionLog log = host.log();

@@ -156,10 +156,6 @@ public final class PartitionDirectory {
         return !opened.contains(key) && !offline.containsKey(key);
     }
 
-    void assign(PartitionKey key, TopicImage topic, PartitionAssignment assignment) {
-        assign(key, topic, assignment, null);
-    }
-
     /** @param tier the row from the same image; null unless the topic is tiered */
     void assign(PartitionKey key, TopicImage topic, PartitionAssignment assignment, @Nullable TierRecord tier) {
         removed.forget(key);

@@ -55,7 +55,7 @@ class BrokersTest {
     void start(@TempDir Path dataDirectories) throws Exception {
         brokers.useDirectory(dataDirectories);
         for (int id = 1; id <= 3; id++) {
-            stores.put(id, new MemoryLogStore());
+            stores.put(id, new MemoryLogStore(System::currentTimeMillis, null));
             startBroker(id);
         }
         client = brokers.client();
@@ -174,7 +174,7 @@ class BrokersTest {
                         == ErrorCode.ERROR_CODE_UNSPECIFIED);
         assertThat(client.deleteRecords(leader, "orders", 1).getLogStartOffset())
                 .isEqualTo(1);
-        stores.put(away, new MemoryLogStore());
+        stores.put(away, new MemoryLogStore(System::currentTimeMillis, null));
         startBroker(away);
         ClusterClient.await(
                 "all are in sync", () -> client.partition(leader, "orders").getIsrCount() == 3);

@@ -30,7 +30,7 @@ class GrowingClusterTest {
     @BeforeEach
     void startOneBroker(@TempDir Path directory) throws Exception {
         brokers.useDirectory(directory);
-        brokers.start(1, new MemoryLogStore());
+        brokers.start(1, new MemoryLogStore(System::currentTimeMillis, null));
         brokers.awaitReady();
     }
 
@@ -84,8 +84,8 @@ class GrowingClusterTest {
     }
 
     private void startTwoMore() throws Exception {
-        brokers.start(2, new MemoryLogStore());
-        brokers.start(3, new MemoryLogStore());
+        brokers.start(2, new MemoryLogStore(System::currentTimeMillis, null));
+        brokers.start(3, new MemoryLogStore(System::currentTimeMillis, null));
         brokers.awaitReady();
     }
 

@@ -66,7 +66,8 @@ class ListenerKeysTest {
                 """);
 
         assertThat(only(config).tls(false).files())
-                .isEqualTo(new NodeFiles(Path.of("public.pem"), Path.of("public.pem"), Path.of("ca.crt"), null));
+                .isEqualTo(new NodeFiles(
+                        Path.of("public.pem"), Path.of("public.pem"), Path.of("ca.crt"), null, null, null, null));
         assertThat(only(config).logins().mechanisms()).containsExactly("PLAIN");
         assertThat(only(config).logins().required()).isTrue();
         assertThat(NodeConfig.load(null, Map.of(), config.effective()).effective())

@@ -27,6 +27,7 @@ import io.tidemark.pki.CertifiedKey;
 import io.tidemark.pki.Validity;
 import io.tidemark.tls.ClientTls;
 import io.tidemark.tls.NodeDialer;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.v1.AlterPartitions;
 import io.tidemark.v1.BrokerHeartbeatsRequest;
 import io.tidemark.v1.BrokerLife;
@@ -71,8 +72,10 @@ import org.junit.jupiter.api.io.TempDir;
 class SecuredNodeTest {
     private static final String HOST = "127.0.0.1";
 
-    private final CertificateAuthority nodeCa = CertificateAuthority.create("nodes");
-    private final CertificateAuthority clientCa = CertificateAuthority.create("clients");
+    private final CertificateAuthority nodeCa =
+            CertificateAuthority.create("nodes", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private final CertificateAuthority clientCa =
+            CertificateAuthority.create("clients", Validity.days(Validity.DEFAULT_CA_DAYS));
     private final List<Integer> ports = FreePorts.take(3);
     private final List<ManagedChannel> channels = new ArrayList<>();
     private Path directory;
@@ -120,7 +123,8 @@ class SecuredNodeTest {
             file = Files.createTempFile(directory, "caller", ".pem");
             key.write(file);
         }
-        return ClientTls.load(directory.resolve("nodes.crt"), file, null, null, true);
+        return ClientTls.load(
+                directory.resolve("nodes.crt"), file, null, new StorePasswords(null, null, null), null, true);
     }
 
     private ManagedChannel connect(@Nullable CertifiedKey key, int port) throws IOException {

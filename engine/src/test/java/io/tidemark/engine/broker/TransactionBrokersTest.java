@@ -77,7 +77,7 @@ class TransactionBrokersTest {
     static void start(@TempDir Path directory) throws Exception {
         BROKERS.useDirectory(directory);
         for (int id : ALL) {
-            STORES.put(id, new MemoryLogStore());
+            STORES.put(id, new MemoryLogStore(System::currentTimeMillis, null));
             startBroker(id);
         }
         client = BROKERS.client();

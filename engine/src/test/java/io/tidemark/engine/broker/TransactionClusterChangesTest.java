@@ -76,7 +76,7 @@ class TransactionClusterChangesTest {
     private void startBroker(int id) throws Exception {
         brokers.start(
                 id,
-                stores.computeIfAbsent(id, any -> new MemoryLogStore()),
+                stores.computeIfAbsent(id, any -> new MemoryLogStore(System::currentTimeMillis, null)),
                 Map.of("TIDEMARK_TRANSACTION_STATE_LOG_NUM_PARTITIONS", "1"));
     }
 

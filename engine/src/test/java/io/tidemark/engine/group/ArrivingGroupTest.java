@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Collections;
 import java.util.Map;
@@ -17,7 +18,8 @@ class ArrivingGroupTest {
     @ParameterizedTest
     @CsvSource({"-2,true", "-1,false"})
     void onlyAGroupWithMirroredOffsetsSkipsTheInitialDelay(int leaderEpoch, boolean joinsAtOnce) {
-        CoordinatorRig rig = new CoordinatorRig(new GroupBudget(1 << 24, 1), 3_000);
+        CoordinatorRig rig =
+                new CoordinatorRig(new GroupBudget(1 << 24, 1, (held, used, capacity) -> true, Account.ALONE), 3_000);
         var offsets = Map.of(new PartitionKey(new UUID(1, 1), 0), new CommittedOffset(5, leaderEpoch, "", 0));
         rig.call(new GroupRequest.Commit(
                 "g",

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.HashMap;
 import java.util.List;
@@ -34,11 +35,11 @@ final class CoordinatorRig {
     private long nowMs = 1_000;
 
     CoordinatorRig() {
-        this(new GroupBudget(1 << 24, 1), 0);
+        this(new GroupBudget(1 << 24, 1, (held, used, capacity) -> true, Account.ALONE), 0);
     }
 
     CoordinatorRig(GroupBudget budget, int initialDelayMs) {
-        this(budget, new ClassicSettings(1_000, 60_000, initialDelayMs));
+        this(budget, new ClassicSettings(1_000, 60_000, initialDelayMs, true, true));
     }
 
     CoordinatorRig(GroupBudget budget, ClassicSettings classic) {

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class GroupBudgetTest {
-    private final GroupBudget budget = new GroupBudget(200_000, 2);
+    private final GroupBudget budget = new GroupBudget(200_000, 2, (held, used, capacity) -> true, Account.ALONE);
     private final CoordinatorRig rig = new CoordinatorRig(budget, 0);
 
     @Test
@@ -83,7 +84,7 @@ class GroupBudgetTest {
 
     @Test
     void oneUsersUnreplicatedCommitsLeaveRoomForAnothers() {
-        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows, Account.ALONE), 0);
         List<CompletableFuture<GroupReply>> replies = new ArrayList<>();
         shared.budget.onBehalfOf(
                 "greedy", () -> IntStream.range(0, 30).forEach(i -> replies.add(shared.submit(commit("g", 0, 50)))));
@@ -106,7 +107,7 @@ class GroupBudgetTest {
 
     @Test
     void oneUserLeavesRoomForOthersAlsoAfterAFailover() {
-        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows, Account.ALONE), 0);
         long greedy = createGroups(shared, "greedy", "a");
         assertThat(shared.budget.offsetBytes()).isBetween(165_000L, 175_000L);
 
@@ -118,7 +119,7 @@ class GroupBudgetTest {
 
     @Test
     void storedUsersKeepTheirOwnSharesAfterAFailoverAndLeaveWithTheirGroups() {
-        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows, Account.ALONE), 0);
         shared.budget.storeUsers();
         createGroups(shared, "greedy", "a");
 
@@ -141,7 +142,7 @@ class GroupBudgetTest {
 
     @Test
     void deletingItsGroupsReturnsAUsersShare() {
-        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows, Account.ALONE), 0);
         long first = createGroups(shared, "greedy", "a");
         IntStream.range(0, 120).forEach(i -> shared.call(new GroupRequest.Delete("a" + i)));
 
@@ -150,7 +151,7 @@ class GroupBudgetTest {
 
     @Test
     void oneUsersMembersLeaveRoomForAnothers() {
-        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows), 0);
+        CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows, Account.ALONE), 0);
         CoordinatorRig other = new CoordinatorRig(shared.budget, 0);
         shared.budget.onBehalfOf("greedy", () -> assertThat(IntStream.range(0, 45)
                         .mapToObj(i -> shared.error(join("m" + i, "none", 1_000)))

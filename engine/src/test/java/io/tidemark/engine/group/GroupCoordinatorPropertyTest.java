@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.group.GroupEffect.Answer;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,8 +62,11 @@ class GroupCoordinatorPropertyTest {
         private final SortedMap<PartitionKey, Long> acknowledged = new TreeMap<>();
         private final Map<Long, Consumer<GroupReply>> replies = new HashMap<>();
         private int leaderEpoch = 1;
-        private GroupCoordinator coordinator =
-                new GroupCoordinator(leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
+        private GroupCoordinator coordinator = new GroupCoordinator(
+                leaderEpoch,
+                SETTINGS,
+                topics,
+                new GroupBudget(Long.MAX_VALUE, 1, (held, used, capacity) -> true, Account.ALONE));
         private @Nullable List<GroupRecord> underWay;
         private boolean isLoading = true;
         private boolean isHealed;
@@ -220,7 +224,11 @@ class GroupCoordinatorPropertyTest {
             underWay = null;
             carryOut(out);
             assertThat(replies).as("nothing is left unanswered").isEmpty();
-            coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
+            coordinator = new GroupCoordinator(
+                    ++leaderEpoch,
+                    SETTINGS,
+                    topics,
+                    new GroupBudget(Long.MAX_VALUE, 1, (held, used, capacity) -> true, Account.ALONE));
             isLoading = true;
         }
 

@@ -2,6 +2,7 @@
 package io.tidemark.engine.group;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,8 +24,11 @@ final class GroupStory {
     private final List<String> said = new ArrayList<>();
     private GroupTopics topics = new TestTopics().with("t", 4).build();
     private int leaderEpoch = 1;
-    private GroupCoordinator coordinator =
-            new GroupCoordinator(leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
+    private GroupCoordinator coordinator = new GroupCoordinator(
+            leaderEpoch,
+            SETTINGS,
+            topics,
+            new GroupBudget(Long.MAX_VALUE, 1, (held, used, capacity) -> true, Account.ALONE));
     private List<GroupRecord> underWay = List.of();
     private long token;
     private long nowMs = 1_000;
@@ -52,7 +56,11 @@ final class GroupStory {
             case "epoch" -> coordinator.onLeaderEpoch(++leaderEpoch);
             case "resign" -> {
                 coordinator.onResigned(this::take);
-                coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
+                coordinator = new GroupCoordinator(
+                        ++leaderEpoch,
+                        SETTINGS,
+                        topics,
+                        new GroupBudget(Long.MAX_VALUE, 1, (held, used, capacity) -> true, Account.ALONE));
             }
             case "tick" -> {
                 nowMs += Long.parseLong(words.get(1));

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +29,8 @@ class KafkaGroupPropertyTest {
     @Test
     void aClassicGenerationHasOneAssignmentAndTheGroupSettles() {
         for (int seed = 0; seed < SEEDS; seed++) {
-            CoordinatorRig rig = new CoordinatorRig(new GroupBudget(1 << 24, 1), seed % 2 * 300);
+            CoordinatorRig rig = new CoordinatorRig(
+                    new GroupBudget(1 << 24, 1, (held, used, capacity) -> true, Account.ALONE), seed % 2 * 300);
             Map<Integer, String> assigners = new HashMap<>();
             List<ClassicClient> clients = IntStream.range(0, 4)
                     .mapToObj(i -> new ClassicClient(rig, i, assigners))

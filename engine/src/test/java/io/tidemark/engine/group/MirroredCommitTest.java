@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -43,7 +44,7 @@ class MirroredCommitTest {
             1,
             new GroupSettings(10_000, 3_000, 60_000, 10, 1 << 20, ClassicSettings.DEFAULTS),
             UNFORKED,
-            new GroupBudget(Long.MAX_VALUE, 1));
+            new GroupBudget(Long.MAX_VALUE, 1, (held, used, capacity) -> true, Account.ALONE));
     private final List<GroupEffect> effects = new ArrayList<>();
     private final GroupDraft draft = new GroupDraft(Group.nothing("g"), any -> true);
 

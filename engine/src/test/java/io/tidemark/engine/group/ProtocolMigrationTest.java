@@ -13,6 +13,7 @@ import io.tidemark.engine.group.GroupReply.Joined;
 import io.tidemark.engine.group.GroupReply.Reconciled;
 import io.tidemark.engine.group.KafkaGroupRequest.ClassicHeartbeat;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -197,7 +198,8 @@ class ProtocolMigrationTest {
 
     private void usePolicy(boolean allowsUpgrade, boolean allowsDowngrade) {
         rig = new CoordinatorRig(
-                new GroupBudget(1 << 24, 1), new ClassicSettings(1_000, 60_000, 0, allowsUpgrade, allowsDowngrade));
+                new GroupBudget(1 << 24, 1, (held, used, capacity) -> true, Account.ALONE),
+                new ClassicSettings(1_000, 60_000, 0, allowsUpgrade, allowsDowngrade));
         rig.allowMigration();
     }
 

@@ -5,6 +5,7 @@ import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ShareRange;
@@ -273,7 +274,7 @@ class ShareGroupsTest {
 
     @Test
     void aFullCoordinatorStillStoresProgressButNoLargerState() {
-        rig = new CoordinatorRig(new GroupBudget(4_000, 1), 0);
+        rig = new CoordinatorRig(new GroupBudget(4_000, 1, (held, used, capacity) -> true, Account.ALONE), 0);
         rig.topics(new TestTopics().with("a", 1));
         beat("m", 0, "a");
         long stateId = open(1, 1);

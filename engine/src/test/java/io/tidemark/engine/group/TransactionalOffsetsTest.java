@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.GroupRequest.CommitInTransaction;
 import io.tidemark.engine.group.GroupRequest.EndTransaction;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.List;
 import java.util.Objects;
@@ -197,7 +198,7 @@ class TransactionalOffsetsTest {
 
     @Test
     void fullMemoryRefusesOffsetsButNoMarker() {
-        rig = new CoordinatorRig(new GroupBudget(4_096, 1), 0);
+        rig = new CoordinatorRig(new GroupBudget(4_096, 1, (held, used, capacity) -> true, Account.ALONE), 0);
         rig.call(send(1, 1, 10));
         assertThat(rig.error(send(NOBODY, 2, 1, offsets("wide", 100, 1)))).isEqualTo(GroupError.STATE_LIMIT_REACHED);
         rig.budget.addUncommitted("", 1 << 20);
@@ -209,7 +210,7 @@ class TransactionalOffsetsTest {
 
     @Test
     void fullMemoryStillLetsTransactionsUpdateExistingOffsets() {
-        rig = new CoordinatorRig(new GroupBudget(4_096, 1), 0);
+        rig = new CoordinatorRig(new GroupBudget(4_096, 1, (held, used, capacity) -> true, Account.ALONE), 0);
         rig.call(send(1, 1, 10));
         rig.call(end(1, 1, true));
         rig.budget.add(new GroupUsage(8_192, 0, 0));
@@ -225,7 +226,7 @@ class TransactionalOffsetsTest {
 
     @Test
     void lastMarkersAreLimitedInNumberAndAge() {
-        rig = new CoordinatorRig(new GroupBudget(8 * 96 * 20, 1), 0);
+        rig = new CoordinatorRig(new GroupBudget(8 * 96 * 20, 1, (held, used, capacity) -> true, Account.ALONE), 0);
         for (int producerId = 0; producerId < 100; producerId++) {
             rig.call(new EndTransaction("g", producerId, 1, false, producerId));
         }

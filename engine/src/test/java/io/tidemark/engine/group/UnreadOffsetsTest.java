@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +18,8 @@ class UnreadOffsetsTest {
     private static final PartitionKey KEY = TestTopics.key("a", 0);
     private static final long OVERDUE_MS = 2_000_000;
 
-    private final CoordinatorRig rig = new CoordinatorRig(new GroupBudget(64 << 10, 1), 0);
+    private final CoordinatorRig rig =
+            new CoordinatorRig(new GroupBudget(64 << 10, 1, (held, used, capacity) -> true, Account.ALONE), 0);
 
     @BeforeEach
     void keepUnread() {

@@ -11,6 +11,7 @@ import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,8 @@ class HealthChecksTest {
     }
 
     private static ClusterImage imageOf(TreePMap<Integer, BrokerImage> brokers) {
-        return new ClusterImage(1, "test", brokers, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, 4);
+        return new ClusterImage(
+                1, "test", brokers, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, 4, Tables.EMPTY);
     }
 
     private HealthReport after(long durationMs) {

@@ -64,7 +64,8 @@ class ClusterSamplesTest {
                 racks.topicIds(),
                 TreePMap.singleton("primary.rack", "east"),
                 0,
-                racks.featureLevel());
+                racks.featureLevel(),
+                Tables.EMPTY);
 
         assertThat(series(ClusterSamples.of(sites, 0, 10))).contains("cluster_partitions_one_site 2.0");
         assertThat(series(ClusterSamples.of(racks, 0, 10))).contains("cluster_partitions_one_site 0.0");
@@ -81,7 +82,8 @@ class ClusterSamplesTest {
                 racks.topicIds(),
                 TreePMap.singleton("primary.rack", "east"),
                 0,
-                racks.featureLevel());
+                racks.featureLevel(),
+                Tables.EMPTY);
 
         assertThat(series(ClusterSamples.of(sites, 0, 10))).contains("cluster_partitions_one_site 1.0");
     }

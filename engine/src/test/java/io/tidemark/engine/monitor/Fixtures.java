@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -86,7 +87,8 @@ final class Fixtures {
                 TreePMap.singleton("orders", TOPIC),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 
     /** The series as text, without their common prefix. */

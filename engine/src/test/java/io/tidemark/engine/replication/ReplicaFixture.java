@@ -372,12 +372,12 @@ final class ReplicaFixture {
 
         AssignmentBuilder truncation(long offset, int leaderEpoch) {
             access = new WriteAccess(
-                    WriteAccess.Mode.IMPORT, OWNER, true, new WriteAccess.Truncation(offset, leaderEpoch));
+                    WriteAccess.Mode.IMPORT, OWNER, true, new WriteAccess.Truncation(offset, leaderEpoch), 0, 0);
             return this;
         }
 
         AssignmentBuilder mode(WriteAccess.Mode mode) {
-            access = new WriteAccess(mode, OWNER, true);
+            access = new WriteAccess(mode, OWNER, true, WriteAccess.Truncation.NONE, 0, 0);
             return this;
         }
 

@@ -13,6 +13,7 @@ import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.QuotaChange;
 import java.util.List;
@@ -23,7 +24,15 @@ import org.pcollections.TreePMap;
 
 class ClientQuotasTest {
     private ClusterImage image = new ClusterImage(
-            0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
+            0,
+            "c",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
     private long nowMs;
 
     private final Clock clock = new Clock() {

@@ -22,7 +22,7 @@ class RecordDecoderTest {
     private static final byte[] VALUE = "value".getBytes(StandardCharsets.UTF_8);
 
     private static FetchedPartition decoded(ByteBuffer batch) throws IOException {
-        PartitionLog log = new MemoryLogStore()
+        PartitionLog log = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", new UUID(1, 2), 0, LogConfig.DEFAULT)
                 .log();
         log.append(batch, 0);

@@ -240,7 +240,8 @@ class RetractedReadsTest {
                         path.authorizer(),
                         path.memory(),
                         path.metrics(),
-                        decoding::add))
+                        decoding::add,
+                        ClientQuotas.none()))
                 .fetch(RequestContext.LOCAL, request(0).setDecodeRecords(true).build(), outcome));
         broker.run();
 

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveredImage;
@@ -61,7 +62,8 @@ class TopicAccessTest {
                 TreePMap.singleton(name, PRESENT),
                 TreePMap.empty(),
                 0,
-                featureLevel);
+                featureLevel,
+                Tables.EMPTY);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +64,8 @@ class ConfiguredThrottlesTest {
                 TreePMap.singleton("t", ID),
                 TreePMap.from(cluster),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 
     private long waitAfter(long bytes) {

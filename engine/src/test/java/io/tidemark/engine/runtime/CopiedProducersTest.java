@@ -10,6 +10,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
@@ -204,7 +205,8 @@ class CopiedProducersTest {
                 image.topicIds(),
                 image.clusterConfigs(),
                 0,
-                featureLevel));
+                featureLevel,
+                Tables.EMPTY));
     }
 
     private void promote() {

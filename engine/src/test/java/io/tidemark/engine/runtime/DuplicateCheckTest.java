@@ -50,8 +50,9 @@ class DuplicateCheckTest {
     private void compareRetry() throws IOException {
         TopicDefaults defaults = new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20);
         LogConfig config = new TopicSettings(defaults, () -> ClusterImage.EMPTY).defaultLogConfig();
-        PartitionLog log =
-                new MemoryLogStore().open("orders", KEY.topicId(), 0, config).log();
+        PartitionLog log = new MemoryLogStore(System::currentTimeMillis, null)
+                .open("orders", KEY.topicId(), 0, config)
+                .log();
         log.append(batch(), 0);
         new DuplicateCheck(log, cuts, new LogFaults(KEY, log, shard), shard, Runnable::run, ProducerFold::new)
                 .complete(DUPLICATE, new Retry(), 0);

@@ -14,6 +14,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
@@ -70,7 +71,7 @@ class HostLogTest {
     void start(@TempDir Path folder) throws IOException {
         TopicSettings settings =
                 new TopicSettings(new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20), () -> metadata.image);
-        PartitionLog stored = new MemoryLogStore()
+        PartitionLog stored = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", KEY.topicId(), 0, settings.defaultLogConfig())
                 .log();
         for (int offset = 0; offset < 3; offset++) {
@@ -107,7 +108,7 @@ class HostLogTest {
                                 new RecordingSender(), () -> metadata.image, shards, new ManualClock())),
                 new IsrProposer(metadata, identity, shards),
                 new LogFlusher(new RecordedTasks(flushes)),
-                HighWatermarkHints.load(folder.resolve("high-watermarks")),
+                HighWatermarkHints.load(HintFile.at(folder.resolve("high-watermarks"))),
                 Runnable::run,
                 new LogEndReports(1, CompletableFuture::completedFuture),
                 new FailureReports(1, () -> metadata.image, failed -> new CompletableFuture<>()),
@@ -178,7 +179,7 @@ class HostLogTest {
     }
 
     private int batchesUntilForced(int partition) throws IOException {
-        PartitionLog stored = new MemoryLogStore()
+        PartitionLog stored = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("load", KEY.topicId(), partition, LogConfig.DEFAULT)
                 .log();
         HostLog loaded =
@@ -360,7 +361,7 @@ class HostLogTest {
 
     @Test
     void aLateFailureOfAReplacedLogDoesNotAffectItsSuccessor() throws IOException {
-        PartitionLog former = new MemoryLogStore()
+        PartitionLog former = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", KEY.topicId(), 0, LogConfig.DEFAULT)
                 .log();
         HostLog late = new HostLog(KEY, former, requireNonNull(ports), shard, 60_000);
@@ -376,7 +377,12 @@ class HostLogTest {
     void aReadByAnotherThreadOfBeforeACutIsThrownAway() {
         Outcome outcome = new Outcome();
 
-        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), outcome);
+        log().reads()
+                .serve(
+                        new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3),
+                        outcome,
+                        MarkerIndex.EMPTY,
+                        ReaderCut.NONE);
         log().truncate(new Effect.TruncateLog(1, 8));
         shard.runOnce();
 
@@ -390,10 +396,10 @@ class HostLogTest {
         Outcome atOnce = new Outcome();
         Outcome later = new Outcome();
 
-        log().reads().serve(fetch, atOnce);
+        log().reads().serve(fetch, atOnce, MarkerIndex.EMPTY, ReaderCut.NONE);
         assertThat(reads).isZero();
         log().reads().onTick();
-        log().reads().serve(fetch, later);
+        log().reads().serve(fetch, later, MarkerIndex.EMPTY, ReaderCut.NONE);
 
         assertThat(reads).isEqualTo(1);
         assertThat(atOnce.endOffset).isEqualTo(4);
@@ -407,7 +413,12 @@ class HostLogTest {
         log().port().trimTo(4);
         Outcome outcome = new Outcome();
 
-        log().reads().serve(new Effect.ServeFetch(1, 3, 1_000, 5, 7, 3, 4, 5, 0, 0, false, 3), outcome);
+        log().reads()
+                .serve(
+                        new Effect.ServeFetch(1, 3, 1_000, 5, 7, 3, 4, 5, 0, 0, false, 3),
+                        outcome,
+                        MarkerIndex.EMPTY,
+                        ReaderCut.NONE);
         shard.runOnce();
 
         assertThat(outcome.endOffset).isEqualTo(-1);
@@ -419,7 +430,12 @@ class HostLogTest {
         Outcome outcome = new Outcome();
         outcome.isUnreadable = true;
 
-        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), outcome);
+        log().reads()
+                .serve(
+                        new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3),
+                        outcome,
+                        MarkerIndex.EMPTY,
+                        ReaderCut.NONE);
         shard.runOnce();
         shard.runOnce();
 

@@ -14,9 +14,11 @@ import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.read.ReaderCut;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.PartitionKey;
@@ -55,7 +57,7 @@ class HostShortageTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        stored = new MemoryLogStore()
+        stored = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", KEY.topicId(), 0, LogConfig.DEFAULT)
                 .log();
         for (int offset = 0; offset < 3; offset++) {
@@ -97,7 +99,7 @@ class HostShortageTest {
                                 new RecordingSender(), () -> metadata.image, shards, new ManualClock())),
                 new IsrProposer(metadata, new BrokerIdentity(1), shards),
                 new LogFlusher(flusher),
-                HighWatermarkHints.load(folder.resolve("high-watermarks")),
+                HighWatermarkHints.load(HintFile.at(folder.resolve("high-watermarks"))),
                 Runnable::run,
                 new LogEndReports(1, CompletableFuture::completedFuture),
                 new FailureReports(1, () -> metadata.image, failed -> new CompletableFuture<>()),
@@ -158,7 +160,13 @@ class HostShortageTest {
     @Test
     void aReadIsRefusedAndTheReplicaStays() throws Exception {
         failures.put("readVerified", new IOException("Map failed"));
-        host.log.reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), new Caller());
+        host.log
+                .reads()
+                .serve(
+                        new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3),
+                        new Caller(),
+                        MarkerIndex.EMPTY,
+                        ReaderCut.NONE);
         endShortage();
 
         assertThat(errors).containsExactly(ReplicaError.LOG_OFFLINE);
@@ -176,7 +184,13 @@ class HostShortageTest {
 
     @Test
     void aFaultWhileAColdReadIsCopiedStopsTheReplicaAndNotTheShard() {
-        host.log.reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), new Caller());
+        host.log
+                .reads()
+                .serve(
+                        new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3),
+                        new Caller(),
+                        MarkerIndex.EMPTY,
+                        ReaderCut.NONE);
         shard.runOnce();
 
         assertThat(errors).containsExactly(ReplicaError.LOG_OFFLINE);

@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Batches;
@@ -97,7 +98,8 @@ class MirrorFollowerTest {
                 image.topicIds(),
                 TreePMap.empty(),
                 0,
-                image.featureLevel());
+                image.featureLevel(),
+                Tables.EMPTY);
     }
 
     private void store(MirrorPartitionRecord.Builder row) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pcollections.TreePMap;
@@ -25,7 +26,8 @@ class OffsetsTopicTest {
                 TreePMap.empty(),
                 defaults,
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
 
         assertThat(OffsetsTopic.creation(image, 4, 2, ofNode).configs()).containsEntry(MIN_ISR, expected);
     }

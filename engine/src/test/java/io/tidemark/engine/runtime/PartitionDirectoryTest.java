@@ -34,6 +34,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
@@ -65,7 +66,7 @@ class PartitionDirectoryTest {
     private final ManualClock clock = new ManualClock();
     private final RecordingSender sender = new RecordingSender();
     private final RecordingMetadata metadata = new RecordingMetadata();
-    private final MemoryLogStore store = new MemoryLogStore();
+    private final MemoryLogStore store = new MemoryLogStore(System::currentTimeMillis, null);
     private Opening opening = () -> {};
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private final EngineMetrics metrics = new EngineMetrics(registry);
@@ -105,7 +106,7 @@ class PartitionDirectoryTest {
                 new ReplicaFetchers(1, new ReplicaFetchers.Parts(sender, () -> metadata.image, shards, clock)),
                 new IsrProposer(metadata, identity, shards),
                 flusher,
-                HighWatermarkHints.load(dataDirectory.resolve("high-watermarks")),
+                HighWatermarkHints.load(HintFile.at(dataDirectory.resolve("high-watermarks"))),
                 Runnable::run,
                 new LogEndReports(1, ends -> CompletableFuture.completedFuture(reportedEnds.addAll(ends.values()))),
                 failures,
@@ -301,7 +302,7 @@ class PartitionDirectoryTest {
         return new Housekeeping(
                 EngineThreads.own(null, 2),
                 directory,
-                HighWatermarkHints.load(folder.resolve("high-watermarks")),
+                HighWatermarkHints.load(HintFile.at(folder.resolve("high-watermarks"))),
                 new TopicSettings(new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20), () -> metadata.image),
                 () -> metadata.image,
                 clock);
@@ -312,7 +313,9 @@ class PartitionDirectoryTest {
         PartitionImage[] partitions = new PartitionImage[200];
         Arrays.fill(partitions, TestCluster.partition(1, 0, 0, List.of(1)));
         follow(TestCluster.image(
-                5, TestCluster.topic(partitions).withConfigs(new TreeMap<>(Map.of("retention.ms", "1", "durability", "replicated")))));
+                5,
+                TestCluster.topic(partitions)
+                        .withConfigs(new TreeMap<>(Map.of("retention.ms", "1", "durability", "replicated")))));
         PartitionShard shard = directory.shardFor(KEY);
         for (PartitionHost host : shard.hosts()) {
             produce(host.key(), 1);
@@ -742,7 +745,8 @@ class PartitionDirectoryTest {
                 empty.topicIds(),
                 empty.clusterConfigs(),
                 0,
-                empty.featureLevel()));
+                empty.featureLevel(),
+                Tables.EMPTY));
 
         assertThat(store.list()).hasSize(1);
     }

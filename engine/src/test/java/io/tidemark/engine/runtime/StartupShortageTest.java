@@ -33,7 +33,7 @@ class StartupShortageTest {
 
     private final TopicImage topic = TestCluster.topic(TestCluster.partition(1, 0, 0, List.of(1)));
     private final ClusterImage image = TestCluster.image(5, topic);
-    private final MemoryLogStore store = new MemoryLogStore();
+    private final MemoryLogStore store = new MemoryLogStore(System::currentTimeMillis, null);
     private final Deque<IOException> failures = new ArrayDeque<>();
     private final StoredLogs logs = new StoredLogs(
             failing(), new TopicSettings(new TopicDefaults(1 << 20, 60_000, -1, -1, 1 << 20), () -> image));

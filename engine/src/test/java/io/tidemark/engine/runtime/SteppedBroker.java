@@ -61,7 +61,7 @@ public final class SteppedBroker implements AutoCloseable {
     private final ProduceService produceService;
 
     public SteppedBroker(Path directory, MemoryLimits limits, Authorizer authorizer) throws IOException {
-        this(directory, limits, authorizer, new MemoryLogStore());
+        this(directory, limits, authorizer, new MemoryLogStore(System::currentTimeMillis, null));
     }
 
     public SteppedBroker(Path directory, MemoryLimits limits, Authorizer authorizer, LogStore logs) throws IOException {

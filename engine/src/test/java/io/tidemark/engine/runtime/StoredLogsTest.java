@@ -121,7 +121,7 @@ class StoredLogsTest {
 
     /** Says what becomes of logs. */
     private static final class RecordingStore implements LogStore {
-        private final MemoryLogStore store = new MemoryLogStore();
+        private final MemoryLogStore store = new MemoryLogStore(System::currentTimeMillis, null);
         private final List<String> calls = new ArrayList<>();
         private String failsToClose = "";
         private String failsToOpen = "";

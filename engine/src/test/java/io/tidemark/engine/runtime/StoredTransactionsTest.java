@@ -17,6 +17,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
+import io.tidemark.engine.runtime.internal.read.ReaderCut;
 import io.tidemark.engine.runtime.internal.read.TruncationCounter;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
@@ -370,7 +371,7 @@ class StoredTransactionsTest {
 
         var fetch = new Effect.ServeFetch(1, 0, maxBytes, stableOffset(), 0, end, 0, end, 0, 0, false, end);
         new HostReads(source, new TruncationCounter(), faults, shard, logThread::add, this::fold)
-                .serve(fetch, reader, states.markers());
+                .serve(fetch, reader, states.markers(), ReaderCut.NONE);
         meanwhile.run();
         logThread.forEach(Runnable::run);
         shard.runOnce();

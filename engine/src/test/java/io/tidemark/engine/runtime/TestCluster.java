@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
-import java.util.Map;
 
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
@@ -8,9 +7,11 @@ import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.pcollections.TreePMap;
@@ -126,6 +127,7 @@ public final class TestCluster {
             byId = byId.plus(topic.topicId(), topic);
             ids = ids.plus(topic.name(), topic.topicId());
         }
-        return new ClusterImage(index, "test", brokers, byId, ids, TreePMap.empty(), 0, FeatureLevel.LATEST);
+        return new ClusterImage(
+                index, "test", brokers, byId, ids, TreePMap.empty(), 0, FeatureLevel.LATEST, Tables.EMPTY);
     }
 }

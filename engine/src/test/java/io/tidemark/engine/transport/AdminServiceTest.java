@@ -25,6 +25,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
@@ -86,7 +87,8 @@ class AdminServiceTest {
                     TreePMap.empty(),
                     TreePMap.empty(),
                     0,
-                    FeatureLevel.LATEST);
+                    FeatureLevel.LATEST,
+                    Tables.EMPTY);
         }
 
         @Override
@@ -220,7 +222,8 @@ class AdminServiceTest {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
         starting.onImage(ClusterImage.EMPTY, image, ClusterImages.diff(ClusterImage.EMPTY, image));
     }
 

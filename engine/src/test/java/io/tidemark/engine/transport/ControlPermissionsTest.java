@@ -21,6 +21,7 @@ import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.ImageProgress;
 import io.tidemark.engine.runtime.StartingBrokers;
+import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.HeartbeatAnswer;
 import io.tidemark.metadata.client.ImageListener;
@@ -31,6 +32,7 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterConfigsRequest;
@@ -246,12 +248,21 @@ class ControlPermissionsTest {
                 1,
                 Map.of(),
                 () -> new BrokerSnapshot(0, 0, 0, List.of(), List.of(), List.of(), List.of()),
-                authorizer);
+                authorizer,
+                () -> 0,
+                Integer.MAX_VALUE);
     }
 
     @SuppressWarnings("NullAway") // No request here may reach a coordinator.
     private GroupRequests groups() {
-        return new GroupRequests(null, null, ControlPermissionsTest::image, Clock.system(), authorizer);
+        return new GroupRequests(
+                null,
+                null,
+                ControlPermissionsTest::image,
+                Clock.system(),
+                authorizer,
+                (grant, result) -> result.accept(Results.failed(
+                        ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, "this broker has no transaction coordinator")));
     }
 
     private static ClusterImage image() {
@@ -266,7 +277,8 @@ class ControlPermissionsTest {
                 TreePMap.singleton(NAME, ID),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 
     private record ReadOnlyMetadata(ClusterImage image) implements MetadataClient {

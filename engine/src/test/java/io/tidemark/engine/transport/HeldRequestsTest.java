@@ -54,7 +54,7 @@ class HeldRequestsTest extends ListenerFixture {
     private record Sent(ClientCall<?, ?> call, CompletableFuture<Status> end) {}
 
     HeldRequestsTest(@TempDir Path directory) throws IOException {
-        super(directory, new MemoryLimits(96 << 20, 64 << 20), new MemoryLogStore());
+        super(directory, new MemoryLimits(96 << 20, 64 << 20), new MemoryLogStore(System::currentTimeMillis, null));
         node = GrpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 loops,

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class LargeHeapRequestsTest extends ListenerFixture {
     LargeHeapRequestsTest(@TempDir Path directory) throws IOException {
-        super(directory, new MemoryLimits(1 << 30, 512 << 20), new MemoryLogStore());
+        super(directory, new MemoryLimits(1 << 30, 512 << 20), new MemoryLogStore(System::currentTimeMillis, null));
     }
 
     /** Every network thread can inflate one at the same time, outside any budget. */

@@ -44,7 +44,7 @@ class ProduceStreamTest extends ListenerFixture {
     private final ClientCall<ProduceStreamRequest, ProduceStreamResponse> stream;
 
     ProduceStreamTest(@TempDir Path directory) throws IOException {
-        super(directory, new MemoryLimits(256 << 20, 256 << 20), new MemoryLogStore());
+        super(directory, new MemoryLimits(256 << 20, 256 << 20), new MemoryLogStore(System::currentTimeMillis, null));
         stream = start(connect(ConnectionKind.CLIENT), ProduceServiceGrpc.getProduceStreamMethod(), responses, end);
         stream.request(Integer.MAX_VALUE);
     }

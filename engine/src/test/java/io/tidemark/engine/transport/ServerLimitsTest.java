@@ -62,7 +62,7 @@ class ServerLimitsTest extends ListenerFixture {
     private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
 
     ServerLimitsTest(@TempDir Path directory) throws IOException {
-        super(directory, new MemoryLimits(96 << 20, 8 << 20), new MemoryLogStore());
+        super(directory, new MemoryLimits(96 << 20, 8 << 20), new MemoryLogStore(System::currentTimeMillis, null));
     }
 
     /** Occupies the clients' network thread. */

@@ -12,11 +12,14 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.pki.CertificateAuthority;
+import io.tidemark.pki.Validity;
 import io.tidemark.tls.ClientTls;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.tls.NodeFiles;
 import io.tidemark.tls.NodeTls;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.tls.TlsMode;
+import io.tidemark.tls.TlsOptions;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
@@ -44,7 +47,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class TlsGateTest {
     private static final String HOST = "127.0.0.1";
-    private static final CertificateAuthority CA = CertificateAuthority.create("nodes");
+    private static final CertificateAuthority CA =
+            CertificateAuthority.create("nodes", Validity.days(Validity.DEFAULT_CA_DAYS));
     private static final MemoryLimits LIMITS = new MemoryLimits(96 << 20, 2 << 20);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -54,11 +58,17 @@ class TlsGateTest {
 
     TlsGateTest(@TempDir Path directory) throws IOException {
         NodeFiles files = new NodeFiles(
-                directory.resolve("node.crt"), directory.resolve("node.key"), directory.resolve("ca.crt"), null);
+                directory.resolve("node.crt"),
+                directory.resolve("node.key"),
+                directory.resolve("ca.crt"),
+                null,
+                null,
+                null,
+                null);
         CA.writeCertificate(files.nodeCa());
         CA.issueNode(1, List.of(HOST)).write(files.certificate(), files.key());
-        anonymous = ClientTls.load(files.nodeCa(), null, null, null, true);
-        tls = open(NodeTls.load(files, 1, Set.of(), TlsMode.REQUIRE, true));
+        anonymous = ClientTls.load(files.nodeCa(), null, null, new StorePasswords(null, null, null), null, true);
+        tls = open(NodeTls.load(files, 1, Set.of(), TlsMode.REQUIRE, true, TlsOptions.DEFAULT));
         EventLoops loops = open(new EventLoops(1, NodeMemory.of(LIMITS), tls));
         server = open(GrpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

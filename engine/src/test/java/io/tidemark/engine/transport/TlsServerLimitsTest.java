@@ -2,9 +2,11 @@
 package io.tidemark.engine.transport;
 
 import io.tidemark.pki.CertificateAuthority;
+import io.tidemark.pki.Validity;
 import io.tidemark.tls.NodeFiles;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.TlsMode;
+import io.tidemark.tls.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,11 +27,17 @@ class TlsServerLimitsTest extends ServerLimitsTest {
     }
 
     static NodeTls nodeTls(Path directory, int nodeId) throws IOException {
-        CertificateAuthority ca = CertificateAuthority.create("nodes");
+        CertificateAuthority ca = CertificateAuthority.create("nodes", Validity.days(Validity.DEFAULT_CA_DAYS));
         NodeFiles files = new NodeFiles(
-                directory.resolve("node.crt"), directory.resolve("node.key"), directory.resolve("ca.crt"), null);
+                directory.resolve("node.crt"),
+                directory.resolve("node.key"),
+                directory.resolve("ca.crt"),
+                null,
+                null,
+                null,
+                null);
         ca.writeCertificate(files.nodeCa());
         ca.issueNode(nodeId, List.of("127.0.0.1")).write(files.certificate(), files.key());
-        return NodeTls.load(files, nodeId, Set.of(), TlsMode.REQUIRE, true);
+        return NodeTls.load(files, nodeId, Set.of(), TlsMode.REQUIRE, true, TlsOptions.DEFAULT);
     }
 }

@@ -83,7 +83,7 @@ class ImportTest {
                         .join())
                 .isEqualTo(FAR + 30);
         assertThat(client.importedEnd(target).join()).isEqualTo(FAR + 30);
-        assertThatThrownBy(client.importChunk(target, new ImportChunk(0, batches(0, 1, 1, 7)))::join)
+        assertThatThrownBy(client.importChunk(target, new ImportChunk(0, batches(0, 1, 1, 7), 0, 0))::join)
                 .hasMessageContaining("the log ends at offset " + (FAR + 30));
         assertThat(readUntil(target, 0, read -> read.status() == Status.OUT_OF_RANGE)
                         .logStartOffset())
@@ -133,7 +133,7 @@ class ImportTest {
         TransferPartition held = create("held", configs);
         TransferPartition released = create("released", configs);
         for (TransferPartition target : List.of(held, released)) {
-            client.importChunk(target, new ImportChunk(0, batches(0, 3, 600_000, 7)))
+            client.importChunk(target, new ImportChunk(0, batches(0, 3, 600_000, 7), 0, 0))
                     .join();
             setState(target, TopicState.TOPIC_STATE_WRITABLE);
         }
@@ -157,8 +157,8 @@ class ImportTest {
             TransferPartition target = create("failover", Map.of());
             int leader = leaderOf(target);
             List<CompletableFuture<Long>> ends = IntStream.range(0, 500)
-                    .mapToObj(i ->
-                            client.importChunk(target, new ImportChunk(i * 4L, batches(i * 4L, 4, 1_000, producerId))))
+                    .mapToObj(i -> client.importChunk(
+                            target, new ImportChunk(i * 4L, batches(i * 4L, 4, 1_000, producerId), 0, 0)))
                     .toList();
             ends.get(20).join();
             cluster.kill(leader);

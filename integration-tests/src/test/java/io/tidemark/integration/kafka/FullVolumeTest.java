@@ -108,7 +108,7 @@ class FullVolumeTest {
         admin.createTopic("capped", 1, 1, Map.of("segment.bytes", "1048577"));
         admin.createTopic("fitting", 1, 1, Map.of("segment.bytes", "1048576"));
 
-        assertThat(new Diagnostics(admin).doctor(List.of(TOPIC, "capped", "fitting")))
+        assertThat(new Diagnostics(admin).doctor(List.of(TOPIC, "capped", "fitting"), Diagnostics.BACKUP_MAX_AGE))
                 .filteredOn(finding -> finding.code() == FindingCode.TOPIC_CONFIG_NOT_APPLIED)
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.message())

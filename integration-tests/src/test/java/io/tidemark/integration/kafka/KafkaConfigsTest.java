@@ -72,7 +72,7 @@ class KafkaConfigsTest {
         assertThat(GRPC.describeConfigs("varied"))
                 .anyMatch(entry ->
                         entry.getName().equals("durability") && entry.getValue().equals("flushed"));
-        assertThat(new Diagnostics(GRPC).doctor(List.of("varied")))
+        assertThat(new Diagnostics(GRPC).doctor(List.of("varied"), Diagnostics.BACKUP_MAX_AGE))
                 .filteredOn(finding -> finding.code() == FindingCode.TOPIC_CONFIG_NOT_APPLIED)
                 .extracting(Finding::message)
                 .satisfiesExactlyInAnyOrder(

@@ -272,7 +272,7 @@ class KafkaGapsTest {
         transfers
                 .importChunk(
                         new TransferPartition(topic, id, 0, OWNER),
-                        new ImportChunk(0, new RawBatches(bytes, List.of(), 0)))
+                        new ImportChunk(0, new RawBatches(bytes, List.of(), 0), 0, 0))
                 .join();
         admin.alterTopics(List.of(TopicAlteration.newBuilder()
                 .setTopicId(id)

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.text.HostPort;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -196,8 +197,13 @@ class KafkaSecurityAdminTest {
 
     private static KafkaSocket adminSocket() throws IOException {
         HostPort address = HostPort.parse(CLUSTER.kafkaBootstrap());
-        ClientTls tls =
-                ClientTls.load(CLUSTER.security().caFile(), CLUSTER.security().userFile("admin"), null, null, true);
+        ClientTls tls = ClientTls.load(
+                CLUSTER.security().caFile(),
+                CLUSTER.security().userFile("admin"),
+                null,
+                new StorePasswords(null, null, null),
+                null,
+                true);
         return new KafkaSocket(tls.jdkContext().getSocketFactory().createSocket(address.host(), address.port()));
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.pki.CertificateAuthority;
+import io.tidemark.pki.Validity;
 import io.tidemark.security.Acls;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.MirrorSpec;
@@ -41,9 +42,10 @@ class SecuredKafkaSourceTest {
 
     @Test
     void recordsAndAclsAreCopied(@TempDir Path directory) throws Exception {
-        CertificateAuthority ca = CertificateAuthority.create("kafka");
+        CertificateAuthority ca = CertificateAuthority.create("kafka", Validity.days(Validity.DEFAULT_CA_DAYS));
         ca.writeCertificate(directory.resolve("ca.pem"));
-        ca.issueServer(List.of("127.0.0.1")).write(directory.resolve("server.pem"));
+        ca.issueServer(List.of("127.0.0.1"), Validity.days(Validity.DEFAULT_DAYS))
+                .write(directory.resolve("server.pem"));
         Path sources = Files.createDirectory(directory.resolve("sources"));
         try (KafkaBroker kafka = new KafkaBroker(directory, "SASL_SSL", brokerSettings(directory));
                 EmbeddedCluster target = EmbeddedCluster.of(1, Map.of("mirror.credentials.dir", sources.toString()));

@@ -14,6 +14,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.integration.kafka.KafkaSocket;
 import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.security.Acls;
 import io.tidemark.testkit.EmbeddedCluster;
@@ -203,7 +204,7 @@ class KerberosTest {
                 ALICE,
                 "sasl.kerberos.keytab",
                 kdc.keytab(ALICE).toString());
-        try (MirrorSource opened = MirrorSource.open(source, settings)) {
+        try (MirrorSource opened = MirrorSource.open(SourceAddress.parse(source, settings))) {
             assertThat(opened.topics()).map(SourceTopic::name).containsExactly(TOPIC);
         }
         Map.of(
@@ -218,7 +219,8 @@ class KerberosTest {
                 .forEach((change, message) -> {
                     Map<String, String> bad = new HashMap<>(settings);
                     bad.put(change.split("=", 2)[0], change.split("=", 2)[1]);
-                    assertThatThrownBy(() -> MirrorSource.open(source, bad).close())
+                    assertThatThrownBy(() -> MirrorSource.open(SourceAddress.parse(source, bad))
+                                    .close())
                             .hasMessageContaining(message);
                 });
     }

@@ -29,6 +29,7 @@ import io.tidemark.security.ScramVerifiers;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.text.HostPort;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterUsersRequest;
 import io.tidemark.v1.CreateTopicRequest;
@@ -82,7 +83,7 @@ final class LoginCluster implements AutoCloseable {
         settings.put("metrics.listener", "127.0.0.1:" + httpPort);
         settings.put("audit.log.dir", directory.toString());
         cluster = EmbeddedCluster.secure(1, settings);
-        tls = ClientTls.load(cluster.security().caFile(), null, null, null, true);
+        tls = ClientTls.load(cluster.security().caFile(), null, null, new StorePasswords(null, null, null), null, true);
         admin = connect(cluster.security().userFile("admin"));
         shared = connect(null);
         setPassword("alice", PASSWORD);
@@ -99,7 +100,13 @@ final class LoginCluster implements AutoCloseable {
 
     Channel connect(@Nullable Path certificate) throws IOException {
         ManagedChannel channel = NettyChannelBuilder.forTarget(cluster.bootstrapServers())
-                .sslContext(ClientTls.load(cluster.security().caFile(), certificate, certificate, null, true)
+                .sslContext(ClientTls.load(
+                                cluster.security().caFile(),
+                                certificate,
+                                certificate,
+                                new StorePasswords(null, null, null),
+                                null,
+                                true)
                         .grpcContext())
                 .build();
         channels.add(channel);

@@ -195,7 +195,7 @@ class LoginTest {
     @Test
     void expiredAndForeignCertificatesFailWithoutRetrying() throws Exception {
         CertificateAuthority real = node.cluster.security().clientCa();
-        CertificateAuthority foreign = CertificateAuthority.create("foreign");
+        CertificateAuthority foreign = CertificateAuthority.create("foreign", Validity.days(Validity.DEFAULT_CA_DAYS));
         for (var key : List.of(real.issueUser("alice", Validity.expired()), foreign.issueUser("alice"))) {
             key.write(node.cluster.security().userFile("bad"));
             assertThatThrownBy(() -> topics(node.cluster.security().kafkaSettings("bad")))

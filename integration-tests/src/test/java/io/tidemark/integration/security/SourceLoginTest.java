@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceTopic;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ class SourceLoginTest {
         Map<String, String> settings =
                 new TreeMap<>(config.with("default.api.timeout.ms", "30000").values());
         settings.remove("bootstrap.servers");
-        try (MirrorSource source = MirrorSource.open(address, settings)) {
+        try (MirrorSource source = MirrorSource.open(SourceAddress.parse(address, settings))) {
             return source.topics().stream().map(SourceTopic::name).toList();
         }
     }

@@ -21,6 +21,7 @@ import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.Validity;
 import io.tidemark.tls.ClientTls;
 import io.tidemark.tls.Pem;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.tls.TlsMode;
 import io.tidemark.v1.DescribeNodeSecurityRequest;
 import io.tidemark.v1.NodeServiceGrpc;
@@ -52,7 +53,8 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsMigrationTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
-    private final CertificateAuthority ca = CertificateAuthority.create("first");
+    private final CertificateAuthority ca =
+            CertificateAuthority.create("first", Validity.days(Validity.DEFAULT_CA_DAYS));
     private final Path directory;
     private final Path caFile;
     private final RollingCluster cluster;
@@ -87,7 +89,7 @@ class TlsMigrationTest {
         for (TlsMode mode : TlsMode.values()) {
             roll(id -> settings(id, mode, true));
         }
-        CertificateAuthority users = CertificateAuthority.create("users");
+        CertificateAuthority users = CertificateAuthority.create("users", Validity.days(Validity.DEFAULT_CA_DAYS));
         users.writeCertificate(directory.resolve("users.crt"));
         users.issueUser("admin").write(directory.resolve("admin.pem"));
         roll(id -> withAcls(id, false));
@@ -136,7 +138,7 @@ class TlsMigrationTest {
         cluster.stop(4);
         cluster.stop(1);
         Map<String, String> own = settings(1, TlsMode.REQUIRE, false);
-        CertificateAuthority other = CertificateAuthority.create("other");
+        CertificateAuthority other = CertificateAuthority.create("other", Validity.days(Validity.DEFAULT_CA_DAYS));
         other.writeCertificate(directory.resolve("other.crt"));
         other.issueNode(1, List.of("127.0.0.1")).write(directory.resolve("other.pem"));
         Map<String, String> foreign = Map.of(
@@ -216,7 +218,8 @@ class TlsMigrationTest {
         long expiryMs = certificate.getNotAfter().toInstant().toEpochMilli();
         for (int id : IDS) {
             ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", cluster.port(id))
-                    .sslContext(ClientTls.load(caFile, null, null, null, true).grpcContext())
+                    .sslContext(ClientTls.load(caFile, null, null, new StorePasswords(null, null, null), null, true)
+                            .grpcContext())
                     .build();
             try {
                 await(() -> NodeServiceGrpc.newBlockingStub(channel)

@@ -9,6 +9,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ClientQuotas;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
@@ -67,8 +68,14 @@ class OffsetApisTest {
         assertThat(memory.open().lease("other").tryHold(memory.open().capacityBytes()))
                 .isTrue();
         EngineMetrics metrics = new EngineMetrics(new SimpleMeterRegistry());
-        OffsetApis offsets = new OffsetApis(
-                new DataPath(null, () -> ClusterImage.EMPTY, Authorizer.ALLOW_ALL, memory, metrics, Runnable::run));
+        OffsetApis offsets = new OffsetApis(new DataPath(
+                null,
+                () -> ClusterImage.EMPTY,
+                Authorizer.ALLOW_ALL,
+                memory,
+                metrics,
+                Runnable::run,
+                ClientQuotas.none()));
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
         var latest =

@@ -32,6 +32,7 @@ import io.tidemark.v1.ScramVerifier;
 import io.tidemark.wire.ConnectionKind;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -87,7 +88,8 @@ class KafkaLoginTest {
         assertThat(limits.admit(earlier, ConnectionKind.CLIENT)).isTrue();
         assertThat(ConnectionShares.claim(earlier, Principal.ANONYMOUS)).isNull();
         assertThat(limits.admit(channel, ConnectionKind.CLIENT)).isTrue();
-        LoginSettings settings = new LoginSettings(false, true, List.of(), PrincipalRules.parse("DEFAULT"), null);
+        LoginSettings settings =
+                new LoginSettings(false, true, List.of(), PrincipalRules.parse("DEFAULT"), null, Map.of());
 
         try (Authenticator logins = new Authenticator(settings, new NoUsers(), new NoUsers(), Clock.system())) {
             Peer peer = new Peer("kafka", "127.0.0.1:1", true, null, -1);

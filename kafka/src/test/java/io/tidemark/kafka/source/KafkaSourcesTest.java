@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceAddress;
 import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,9 +20,9 @@ class KafkaSourcesTest {
     @Test
     void aServerOfAnotherProtocolIsDisconnectedWithoutBufferingItsResponse() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                MirrorSource source = MirrorSource.open(
+                MirrorSource source = MirrorSource.open(SourceAddress.parse(
                         "kafka://127.0.0.1:" + server.getLocalPort(),
-                        Map.of("request.timeout.ms", "60000", "default.api.timeout.ms", "60000"))) {
+                        Map.of("request.timeout.ms", "60000", "default.api.timeout.ms", "60000")))) {
             server.setSoTimeout(20_000);
             var unused = CompletableFuture.runAsync(source::clusterId);
             // The second connection shows that the client's thread has survived.
@@ -39,19 +40,20 @@ class KafkaSourcesTest {
 
     @Test
     void anAddressNeedsAPort() {
-        assertThatThrownBy(() -> MirrorSource.open("kafka://localhost", Map.of()))
+        assertThatThrownBy(() -> MirrorSource.open(SourceAddress.parse("kafka://localhost", Map.of())))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void settingsThatLoadClassesAreRefused() {
-        assertThatThrownBy(() -> MirrorSource.open("kafka://localhost:1", Map.of("metric.reporters", "Any")))
+        assertThatThrownBy(() -> MirrorSource.open(
+                        SourceAddress.parse("kafka://localhost:1", Map.of("metric.reporters", "Any"))))
                 .hasMessageContaining("does not support the setting metric.reporters");
     }
 
     @Test
     void anUnknownSchemeListsTheKnownOnes() {
-        assertThatThrownBy(() -> MirrorSource.open("pulsar://localhost:1", Map.of()))
+        assertThatThrownBy(() -> MirrorSource.open(SourceAddress.parse("pulsar://localhost:1", Map.of())))
                 .hasMessageContaining("kafka:// or tidemark://");
     }
 }

@@ -12,8 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A request to the metadata quorum. A command states intent; its outcome is decided when it is applied from the log. */
 public sealed interface ClusterCommand {
-    /** Calls the visitor's method for this kind of command. */
-    <R> R accept(Visitor<R> visitor);
 
     /** Who may submit this command. */
     default Caller caller() {
@@ -26,91 +24,7 @@ public sealed interface ClusterCommand {
     }
 
     /** A command whose record is declared in the file of its family. All new commands implement this. */
-    non-sealed interface Extension extends ClusterCommand {
-        @Override
-        default <R> R accept(Visitor<R> visitor) {
-            return visitor.extension(this);
-        }
-    }
-
-    /**
-     * One method for each kind of command.
-     *
-     * @param <R> what comes of a visit
-     */
-    interface Visitor<R> {
-        /** Visits a {@link FormatCluster}. */
-        R formatCluster(FormatCluster command);
-
-        /** Visits a {@link RegisterBroker}. */
-        R registerBroker(RegisterBroker command);
-
-        /** Visits a {@link FenceBrokers}. */
-        R fenceBrokers(FenceBrokers command);
-
-        /** Visits a {@link UnfenceBroker}. */
-        R unfenceBroker(UnfenceBroker command);
-
-        /** Visits a {@link BeginShutdown}. */
-        R beginShutdown(BeginShutdown command);
-
-        /** Visits a {@link CreateTopic}. */
-        R createTopic(CreateTopic command);
-
-        /** Visits a {@link DeleteTopic}. */
-        R deleteTopic(DeleteTopic command);
-
-        /** Visits a {@link AlterPartitions}. */
-        R alterPartitions(AlterPartitions command);
-
-        /** Visits a {@link ElectLeaders}. */
-        R electLeaders(ElectLeaders command);
-
-        /** Visits a {@link AlterConfigs}. */
-        R alterConfigs(AlterConfigs command);
-
-        /** Visits a {@link AllocateProducerIds}. */
-        R allocateProducerIds(AllocateProducerIds command);
-
-        /** Visits a {@link UndeleteTopic}. */
-        R undeleteTopic(UndeleteTopic command);
-
-        /** Visits a {@link PurgeTopics}. */
-        R purgeTopics(PurgeTopics command);
-
-        /** Visits a {@link AddPartitions}. */
-        R addPartitions(AddPartitions command);
-
-        /** Visits a {@link ReassignPartitions}. */
-        R reassignPartitions(ReassignPartitions command);
-
-        /** Visits a {@link ReportFailedReplicas}. */
-        R reportFailedReplicas(ReportFailedReplicas command);
-
-        /** Visits a {@link ReportRecoveredLogs}. */
-        R reportRecoveredLogs(ReportRecoveredLogs command);
-
-        /** Visits a {@link ElectRecovered}. */
-        R electRecovered(ElectRecovered command);
-
-        /** Visits a {@link UnregisterBroker}. */
-        R unregisterBroker(UnregisterBroker command);
-
-        /** Visits a {@link DrainBroker}. */
-        R drainBroker(DrainBroker command);
-
-        /** Visits a {@link UpgradeFeatures}. */
-        R upgradeFeatures(UpgradeFeatures command);
-
-        /** Visits a {@link NoOp}. */
-        R noOp(NoOp command);
-
-        /** Visits any {@link Extension}. */
-        default R extension(Extension command) {
-            throw new UnsupportedOperationException(
-                    "this visitor does not handle " + command.getClass().getName());
-        }
-    }
+    non-sealed interface Extension extends ClusterCommand {}
 
     /**
      * Gives a new cluster its id.
@@ -123,11 +37,6 @@ public sealed interface ClusterCommand {
         /** With the latest feature level. */
         public FormatCluster(String clusterId, long firstProducerId) {
             this(clusterId, firstProducerId, FeatureLevel.LATEST);
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.formatCluster(this);
         }
     }
 
@@ -172,11 +81,6 @@ public sealed interface ClusterCommand {
                     brokerEpoch,
                     supportedLevel);
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.registerBroker(this);
-        }
     }
 
     /**
@@ -188,28 +92,13 @@ public sealed interface ClusterCommand {
     record BrokerLife(int brokerId, long brokerEpoch) {}
 
     /** Fences brokers whose lease ended, each only in the incarnation that was seen to end. Controller only. */
-    record FenceBrokers(List<BrokerLife> brokers) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.fenceBrokers(this);
-        }
-    }
+    record FenceBrokers(List<BrokerLife> brokers) implements ClusterCommand {}
 
     /** Lets a registered broker lead and be in sync again. Controller only. */
-    record UnfenceBroker(BrokerLife broker) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.unfenceBroker(this);
-        }
-    }
+    record UnfenceBroker(BrokerLife broker) implements ClusterCommand {}
 
     /** Begins a controlled shutdown: elections away from the broker, out of every ISR. Controller only. */
-    record BeginShutdown(BrokerLife broker) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.beginShutdown(this);
-        }
-    }
+    record BeginShutdown(BrokerLife broker) implements ClusterCommand {}
 
     /**
      * Creates a topic.
@@ -223,49 +112,24 @@ public sealed interface ClusterCommand {
             int replicationFactor,
             SortedMap<String, String> configs,
             List<List<Integer>> assignment)
-            implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.createTopic(this);
-        }
-    }
+            implements ClusterCommand {}
 
     /**
      * Deletes a topic. Until its grace period ends it can be had back.
      *
      * @param graceMs grace period in milliseconds, 0 for none; null for the topic's config
      */
-    record DeleteTopic(UUID topicId, @Nullable Long graceMs) implements ClusterCommand {
-        /** With the grace period of the topic's config. */
-        public DeleteTopic(UUID topicId) {
-            this(topicId, null);
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.deleteTopic(this);
-        }
-    }
+    record DeleteTopic(UUID topicId, @Nullable Long graceMs) implements ClusterCommand {}
 
     /**
      * Gives back a deleted topic whose grace period has not ended.
      *
      * @param newName the name that it gets; empty for its own
      */
-    record UndeleteTopic(UUID topicId, String newName) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.undeleteTopic(this);
-        }
-    }
+    record UndeleteTopic(UUID topicId, String newName) implements ClusterCommand {}
 
     /** Removes deleted topics whose grace period has ended. Controller only. */
-    record PurgeTopics(List<UUID> topicIds) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.purgeTopics(this);
-        }
-    }
+    record PurgeTopics(List<UUID> topicIds) implements ClusterCommand {}
 
     /**
      * Gives a topic more partitions.
@@ -273,20 +137,10 @@ public sealed interface ClusterCommand {
      * @param partitionCount number of partitions that it shall have
      * @param assignment explicit replicas of each new partition; empty for automatic placement
      */
-    record AddPartitions(UUID topicId, int partitionCount, List<List<Integer>> assignment) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.addPartitions(this);
-        }
-    }
+    record AddPartitions(UUID topicId, int partitionCount, List<List<Integer>> assignment) implements ClusterCommand {}
 
     /** Starts or cancels reassignments (KIP-455). */
-    record ReassignPartitions(List<ReplicaChange> changes) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.reassignPartitions(this);
-        }
-    }
+    record ReassignPartitions(List<ReplicaChange> changes) implements ClusterCommand {}
 
     /**
      * New replicas of one partition.
@@ -313,11 +167,6 @@ public sealed interface ClusterCommand {
         /** The partitions whose replicas failed. */
         public List<PartitionKey> partitions() {
             return replicas.stream().map(FailedReplica::partition).toList();
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.reportFailedReplicas(this);
         }
     }
 
@@ -350,12 +199,7 @@ public sealed interface ClusterCommand {
      * What a broker has of partitions that lost every eligible leader replica (KIP-966). The active controller keeps it in
      * memory; it never enters the log.
      */
-    record ReportRecoveredLogs(BrokerLife sender, List<RecoveredLog> logs) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.reportRecoveredLogs(this);
-        }
-    }
+    record ReportRecoveredLogs(BrokerLife sender, List<RecoveredLog> logs) implements ClusterCommand {}
 
     /**
      * What a replica has of a partition.
@@ -366,12 +210,7 @@ public sealed interface ClusterCommand {
     record RecoveredLog(PartitionKey partition, int lastEpoch, long logEndOffset) {}
 
     /** Elects the longest logs where no eligible leader replica is left; records may be lost. Controller only. */
-    record ElectRecovered(List<RecoveredElection> elections) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.electRecovered(this);
-        }
-    }
+    record ElectRecovered(List<RecoveredElection> elections) implements ClusterCommand {}
 
     /**
      * One such election.
@@ -385,44 +224,24 @@ public sealed interface ClusterCommand {
             PartitionKey partition, int partitionEpoch, BrokerLife winner, int lastEpoch, long logEndOffset) {}
 
     /** Forgets a broker that is fenced and will not come back. */
-    record UnregisterBroker(BrokerLife broker) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.unregisterBroker(this);
-        }
-    }
+    record UnregisterBroker(BrokerLife broker) implements ClusterCommand {}
 
     /**
      * Drains a broker in this incarnation, or ends it.
      *
      * @param draining false to end it
      */
-    record DrainBroker(BrokerLife broker, boolean draining) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.drainBroker(this);
-        }
-    }
+    record DrainBroker(BrokerLife broker, boolean draining) implements ClusterCommand {}
 
     /**
      * Permanently raises the cluster's feature level. Controller only: it has asked the voters whether they support it.
      *
      * @param level the level, not below the present one
      */
-    record UpgradeFeatures(int level) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.upgradeFeatures(this);
-        }
-    }
+    record UpgradeFeatures(int level) implements ClusterCommand {}
 
     /** A leader's proposals of new in-sync replicas. */
-    record AlterPartitions(BrokerLife sender, List<IsrProposal> proposals) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.alterPartitions(this);
-        }
-    }
+    record AlterPartitions(BrokerLife sender, List<IsrProposal> proposals) implements ClusterCommand {}
 
     /**
      * One proposal of new in-sync replicas.
@@ -440,12 +259,7 @@ public sealed interface ClusterCommand {
             RecoveryState recovery) {}
 
     /** Elects leaders on request. */
-    record ElectLeaders(ElectionKind kind, List<PartitionKey> partitions) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.electLeaders(this);
-        }
-    }
+    record ElectLeaders(ElectionKind kind, List<PartitionKey> partitions) implements ClusterCommand {}
 
     /** How a leader is elected on request. */
     enum ElectionKind {
@@ -456,12 +270,7 @@ public sealed interface ClusterCommand {
     }
 
     /** Changes configs. */
-    record AlterConfigs(List<ConfigChange> changes) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.alterConfigs(this);
-        }
-    }
+    record AlterConfigs(List<ConfigChange> changes) implements ClusterCommand {}
 
     /**
      * One changed config.
@@ -473,18 +282,8 @@ public sealed interface ClusterCommand {
             @Nullable UUID topicId, String key, @Nullable String value) {}
 
     /** Takes a block of producer ids. */
-    record AllocateProducerIds(int count) implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.allocateProducerIds(this);
-        }
-    }
+    record AllocateProducerIds(int count) implements ClusterCommand {}
 
     /** Changes nothing; keeps an idle log moving. Controller only. */
-    record NoOp() implements ClusterCommand {
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.noOp(this);
-        }
-    }
+    record NoOp() implements ClusterCommand {}
 }

@@ -44,10 +44,6 @@ public final class DrillCommands {
     /** One step of a drill; see {@link ChangeDrillRequest}. */
     public record ChangeDrill(DrillAction action, UUID drillId, int brokerId, int outageMs, String rack)
             implements ClusterCommand.Extension {
-        /** A step of the drill of one broker. */
-        public ChangeDrill(DrillAction action, UUID drillId, int brokerId, int outageMs) {
-            this(action, drillId, brokerId, outageMs, "");
-        }
 
         @Override
         public int requiredLevel() {

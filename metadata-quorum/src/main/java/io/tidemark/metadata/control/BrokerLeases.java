@@ -136,13 +136,6 @@ public final class BrokerLeases {
         return lease != null && lease.refused;
     }
 
-    /** Drops the lease of an incarnation. */
-    public void forget(BrokerLife life) {
-        if (current(life) != null) {
-            leases.remove(life.brokerId());
-        }
-    }
-
     private @Nullable Lease current(BrokerLife life) {
         Lease lease = leases.get(life.brokerId());
         return lease != null && lease.life.equals(life) ? lease : null;

@@ -42,11 +42,6 @@ public final class DrillRules {
 
     private DrillRules() {}
 
-    /** Why the cluster cannot do without this broker now; null if it can. */
-    public static @Nullable String blocker(ClusterImage image, int brokerId) {
-        return blocker(image, List.of(brokerId));
-    }
-
     /** Why the cluster cannot do without all of these brokers now; null if it can. */
     public static @Nullable String blocker(ClusterImage image, Collection<Integer> brokerIds) {
         String lost = brokerIds.size() == 1 ? "broker " + brokerIds.iterator().next() : "brokers " + brokerIds;

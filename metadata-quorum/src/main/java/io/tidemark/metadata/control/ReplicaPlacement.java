@@ -93,15 +93,6 @@ final class ReplicaPlacement {
                 .toList();
     }
 
-    /**
-     * Replicas per partition, the preferred leader first.
-     *
-     * @param replicationFactor at most the number of candidates, of which at least one must be alive
-     */
-    static List<List<Integer>> place(ClusterImage image, long entropy, int partitionCount, int replicationFactor) {
-        return place(image, entropy, partitionCount, replicationFactor, 1);
-    }
-
     /** The same for a topic with this effective min.insync.racks. */
     static List<List<Integer>> place(
             ClusterImage image, long entropy, int partitionCount, int replicationFactor, int minRacks) {

@@ -44,36 +44,6 @@ public record ClusterDelta(
         @Nullable Integer featureLevel,
         TableChanges tables) {
 
-    /** A delta that changes no table. */
-    public ClusterDelta(
-            long fromIndex,
-            long toIndex,
-            List<BrokerImage> brokers,
-            SortedSet<Integer> removedBrokers,
-            List<TopicImage> newTopics,
-            SortedMap<PartitionKey, PartitionImage> partitions,
-            SortedSet<UUID> deletedTopics,
-            SortedMap<UUID, ? extends Map<String, @Nullable String>> topicConfigs,
-            Map<String, @Nullable String> clusterConfigs,
-            @Nullable Long nextProducerId,
-            @Nullable String clusterId,
-            @Nullable Integer featureLevel) {
-        this(
-                fromIndex,
-                toIndex,
-                brokers,
-                removedBrokers,
-                newTopics,
-                partitions,
-                deletedTopics,
-                topicConfigs,
-                clusterConfigs,
-                nextProducerId,
-                clusterId,
-                featureLevel,
-                TableChanges.NONE);
-    }
-
     /** Returns this delta with its table changes replaced. */
     public ClusterDelta withTables(TableChanges changes) {
         return new ClusterDelta(
@@ -106,7 +76,8 @@ public record ClusterDelta(
                 new TreeMap<>(),
                 null,
                 null,
-                null);
+                null,
+                TableChanges.NONE);
     }
 
     /** Whether it moves the index and nothing else. */

@@ -33,20 +33,15 @@ public record ClusterImage(
 
     /** The image before the first entry. */
     public static final ClusterImage EMPTY = new ClusterImage(
-            -1, "", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.FIRST);
-
-    /** An image whose tables are empty. */
-    public ClusterImage(
-            long index,
-            String clusterId,
-            TreePMap<Integer, BrokerImage> brokers,
-            TreePMap<UUID, TopicImage> topics,
-            TreePMap<String, UUID> topicIds,
-            TreePMap<String, String> clusterConfigs,
-            long nextProducerId,
-            int featureLevel) {
-        this(index, clusterId, brokers, topics, topicIds, clusterConfigs, nextProducerId, featureLevel, Tables.EMPTY);
-    }
+            -1,
+            "",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.FIRST,
+            Tables.EMPTY);
 
     /** The rows of a table, by key. */
     public <K extends Comparable<K>, V extends MessageLite> TreePMap<K, V> rows(Table<K, V> table) {

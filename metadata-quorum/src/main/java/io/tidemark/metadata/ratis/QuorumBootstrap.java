@@ -32,10 +32,6 @@ final class QuorumBootstrap {
     private final Path quorumDirectory;
     private final Path raftMeta;
 
-    QuorumBootstrap(FormattedDirectory directory) {
-        this(directory, 0);
-    }
-
     QuorumBootstrap(FormattedDirectory directory, long generation) {
         this.identity = new QuorumIdentity(directory.clusterId(), generation);
         this.marker = directory.path().resolve(DirectoryFormat.BOOTSTRAP_FILE);

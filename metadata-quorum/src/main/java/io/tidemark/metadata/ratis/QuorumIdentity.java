@@ -24,10 +24,6 @@ final class QuorumIdentity {
     private final String clusterId;
     private final long generation;
 
-    QuorumIdentity(String clusterId) {
-        this(clusterId, 0);
-    }
-
     QuorumIdentity(String clusterId, long generation) {
         this.generation = generation;
         this.clusterId = clusterId;

@@ -26,11 +26,6 @@ public final class ImageFeed {
     private final int stepsMax;
     private long bytes;
 
-    /** Retains up to 4,096 changes. */
-    public ImageFeed() {
-        this(STEPS_MAX);
-    }
-
     /** Retains no more than this number of changes, nor more than 4,096. */
     public ImageFeed(int stepsMax) {
         this.stepsMax = Math.min(STEPS_MAX, stepsMax);

@@ -55,16 +55,6 @@ public final class RemoteMetadataClient implements MetadataClient {
         heartbeats = new HeartbeatStream(clusterId, channels, locator, loop, follower);
     }
 
-    /**
-     * Starts to follow a cluster's metadata. Returns at once; the image comes when a node is reached.
-     *
-     * @param clusterId the cluster; nodes of another one are refused
-     * @param quorumGrpcEndpoints gRPC addresses of quorum nodes, at least one
-     */
-    public static RemoteMetadataClient connect(String clusterId, List<Endpoint> quorumGrpcEndpoints) {
-        return connect(clusterId, quorumGrpcEndpoints, NodeDialer.PLAINTEXT);
-    }
-
     /** Like {@link #connect(String, List)}, with the node's transport security. */
     public static RemoteMetadataClient connect(
             String clusterId, List<Endpoint> quorumGrpcEndpoints, NodeDialer dialer) {

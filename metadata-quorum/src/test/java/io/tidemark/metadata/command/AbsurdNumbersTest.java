@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.v1.CommandRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +96,8 @@ class AbsurdNumbersTest {
                 sample.topicIds(),
                 sample.clusterConfigs(),
                 sample.nextProducerId(),
-                sample.featureLevel());
+                sample.featureLevel(),
+                Tables.EMPTY);
     }
 
     /** As it is, and once without each of its lists: what is not given is worked out from the numbers. */

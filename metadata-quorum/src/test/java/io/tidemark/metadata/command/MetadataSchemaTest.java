@@ -8,6 +8,7 @@ import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.v1.CommandRecord.CommandCase;
 import io.tidemark.v1.ErrorCode;
 import java.util.EnumSet;
@@ -80,7 +81,7 @@ class MetadataSchemaTest {
 
     private static Decision decide(ClusterCommand command, int level) {
         ClusterImage image = new ClusterImage(
-                0, "a", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, level);
+                0, "a", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, level, Tables.EMPTY);
         return ClusterController.decide(image, command, Samples.CONTEXT);
     }
 }

@@ -18,6 +18,8 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.ChangeRetractions;
@@ -78,7 +80,7 @@ final class Samples {
                 "create-topic",
                 new ClusterCommand.CreateTopic(
                         "orders", TOPIC, 2, 3, configs(), List.of(List.of(1, 2, 3), List.of(2, 3, 1))));
-        commands.put("delete-topic", new ClusterCommand.DeleteTopic(TOPIC));
+        commands.put("delete-topic", new ClusterCommand.DeleteTopic(TOPIC, null));
         commands.put(
                 "alter-partitions",
                 new ClusterCommand.AlterPartitions(
@@ -132,7 +134,7 @@ final class Samples {
                         key.topicId(), 1_000, new BackupCommands.Drill(true, 20), null, null, null, null, null))));
         commands.put(
                 "change-drill",
-                new DrillCommands.ChangeDrill(DrillAction.DRILL_ACTION_PREPARE, key.topicId(), 2, 5_000));
+                new DrillCommands.ChangeDrill(DrillAction.DRILL_ACTION_PREPARE, key.topicId(), 2, 5_000, ""));
         commands.put(
                 "change-group-configs",
                 new AlterGroupConfigs(ChangeGroupConfigs.newBuilder()
@@ -267,7 +269,8 @@ final class Samples {
                 TreePMap.<String, UUID>empty().plus("orders", TOPIC).plus("a.b_c-9", OTHER_TOPIC),
                 TreePMap.from(configs()),
                 1_234L,
-                LEVEL);
+                LEVEL,
+                Tables.EMPTY);
     }
 
     static ClusterDelta delta() {
@@ -290,7 +293,8 @@ final class Samples {
                 new TreeMap<>(changes),
                 2_000L,
                 "cluster-b",
-                2);
+                2,
+                TableChanges.NONE);
     }
 
     static SortedMap<String, String> configs() {

@@ -124,15 +124,6 @@ class BrokerLeasesTest {
     }
 
     @Test
-    void aForgottenIncarnationIsNotListed() {
-        leases.onHeartbeat(ONE, 0);
-
-        leases.forget(ONE);
-
-        assertThat(leases.expired(9_999)).isEmpty();
-    }
-
-    @Test
     void aClockThatWrapsAroundDoesNotEndALeaseEarly() {
         leases.onHeartbeat(ONE, Long.MAX_VALUE - 100);
 

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.Quota;
@@ -33,7 +34,15 @@ class ClientQuotaRulesTest {
             new QuotaEntity(null, ""));
 
     private ClusterImage image = new ClusterImage(
-            0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
+            0,
+            "c",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
 
     @Test
     void theMostSpecificQuotaApplies() {

@@ -14,6 +14,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -153,7 +154,15 @@ class DemotionPolicyTest {
     void nobodyIsDemotedBeforeTheFeatureUpgrade() {
         ClusterImage old = cluster.image;
         cluster.image = new ClusterImage(
-                old.index(), old.clusterId(), old.brokers(), old.topics(), old.topicIds(), old.clusterConfigs(), 0, 3);
+                old.index(),
+                old.clusterId(),
+                old.brokers(),
+                old.topics(),
+                old.topicIds(),
+                old.clusterConfigs(),
+                0,
+                3,
+                Tables.EMPTY);
         storage[0] = FAILED;
         assertThat(after(30_000)).isNull();
         assertThat(cluster.submit(new SetDemotion(cluster.life(0), new Demotion(STALLED, 1)))

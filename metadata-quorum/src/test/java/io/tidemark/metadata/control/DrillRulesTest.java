@@ -31,7 +31,7 @@ class DrillRulesTest {
     private final TestCluster cluster = DemotingTest.partition(2, 0, 1, 2);
 
     private static ClusterCommand step(DrillAction action, UUID id) {
-        return new DrillCommands.ChangeDrill(action, id, 0, 5_000);
+        return new DrillCommands.ChangeDrill(action, id, 0, 5_000, "");
     }
 
     private void take(DrillAction... actions) {
@@ -109,7 +109,7 @@ class DrillRulesTest {
                 switch (end) {
                     case "finished" -> step(DRILL_ACTION_FINISH, DRILL);
                     case "expired" -> new ClusterCommand.PurgeTopics(List.of(DRILL));
-                    default -> new ClusterCommand.DeleteTopic(DRILL);
+                    default -> new ClusterCommand.DeleteTopic(DRILL, null);
                 });
         // A controller that starts from a snapshot must refuse it too.
         cluster.image = MetadataCodec.fromProto(MetadataCodec.toProto(cluster.image));

@@ -63,7 +63,7 @@ class IsrRulesTest {
     @Test
     void aDeletedTopicIsUnknown() {
         IsrProposal proposal = cluster.proposal(1, 2);
-        cluster.ok(new DeleteTopic(TestCluster.TOPIC));
+        cluster.ok(new DeleteTopic(TestCluster.TOPIC, null));
 
         assertThat(cluster.propose(1, proposal)).isEqualTo(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION);
     }

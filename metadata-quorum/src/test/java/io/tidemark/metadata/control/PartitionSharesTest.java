@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
-import io.tidemark.security.FairShare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,8 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
+import io.tidemark.security.FairShare;
 import io.tidemark.text.internal.UncodedMessages;
 import java.util.Collections;
 import java.util.List;
@@ -29,7 +30,8 @@ class PartitionSharesTest {
             TreePMap.empty(),
             TreePMap.empty(),
             0,
-            FeatureLevel.LATEST);
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
 
     @Test
     void aUserThatHasTakenItsShareIsNamedAndLeavesRoom() {
@@ -75,7 +77,8 @@ class PartitionSharesTest {
         apply(new ClusterCommand.DeleteTopic(id("a"), 0L));
         assertThat(image.rows(AddWithinShare.CREATORS)).isEmpty();
 
-        assertThat(add("greedy", topic("b", 800, 3)).isOk()).isTrue();    }
+        assertThat(add("greedy", topic("b", 800, 3)).isOk()).isTrue();
+    }
 
     @Test
     void theLimitBindsACallerWithoutAShare() {

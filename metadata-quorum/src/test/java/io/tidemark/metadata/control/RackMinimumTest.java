@@ -159,7 +159,7 @@ class RackMinimumTest {
         cluster.alterIsr(0, 1, 2);
 
         assertThat(stopBlocker(2)).contains("in 1 rack(s) and needs 2");
-        assertThat(DrillRules.blocker(cluster.image, 2)).contains("in 1 rack(s)");
+        assertThat(DrillRules.blocker(cluster.image, List.of(2))).contains("in 1 rack(s)");
         assertThat(stopBlocker(1)).isEmpty();
     }
 

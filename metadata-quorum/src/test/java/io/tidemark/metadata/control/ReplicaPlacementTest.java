@@ -8,6 +8,7 @@ import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ class ReplicaPlacementTest {
         TestCluster cluster = cluster(brokers, racks);
         int replicationFactor = Math.min(wanted, brokers);
 
-        List<List<Integer>> placed = ReplicaPlacement.place(cluster.image, entropy, partitions, replicationFactor);
+        List<List<Integer>> placed = ReplicaPlacement.place(cluster.image, entropy, partitions, replicationFactor, 1);
 
         assertThat(placed).hasSize(partitions).allSatisfy(replicas -> {
             assertThat(replicas).hasSize(replicationFactor).doesNotHaveDuplicates();
@@ -41,7 +42,7 @@ class ReplicaPlacementTest {
                     .count();
             assertThat(used).isEqualTo(Math.min(replicationFactor, Math.min(racks, brokers)));
         });
-        assertThat(ReplicaPlacement.place(cluster.image, entropy, partitions, replicationFactor))
+        assertThat(ReplicaPlacement.place(cluster.image, entropy, partitions, replicationFactor, 1))
                 .isEqualTo(placed);
     }
 
@@ -55,7 +56,7 @@ class ReplicaPlacementTest {
         TestCluster cluster = cluster(racks * brokersPerRack, racks);
         int replicationFactor = Math.min(wanted, racks * brokersPerRack);
 
-        List<List<Integer>> placed = ReplicaPlacement.place(cluster.image, entropy, partitions, replicationFactor);
+        List<List<Integer>> placed = ReplicaPlacement.place(cluster.image, entropy, partitions, replicationFactor, 1);
 
         assertThat(spread(cluster, count(placed, replicas -> 1))).isLessThanOrEqualTo(1);
         assertThat(spread(cluster, count(placed, List::size))).isLessThanOrEqualTo(2);
@@ -65,7 +66,7 @@ class ReplicaPlacementTest {
     void sixPartitionsOnThreeBrokersGiveEachTwoLeadersAndOneOfEachSuccessor() {
         TestCluster cluster = cluster(3, 1);
 
-        List<List<Integer>> placed = ReplicaPlacement.place(cluster.image, 0, 6, 3);
+        List<List<Integer>> placed = ReplicaPlacement.place(cluster.image, 0, 6, 3, 1);
 
         assertThat(count(placed, replicas -> 1)).containsOnly(Map.entry(0, 2), Map.entry(1, 2), Map.entry(2, 2));
         assertThat(placed.stream().map(replicas -> replicas.subList(0, 2))).doesNotHaveDuplicates();
@@ -92,9 +93,9 @@ class ReplicaPlacementTest {
         TestCluster cluster = cluster(4, 1);
         cluster.fence(3);
 
-        assertThat(ReplicaPlacement.place(cluster.image, 3, 20, 3))
+        assertThat(ReplicaPlacement.place(cluster.image, 3, 20, 3, 1))
                 .allSatisfy(replicas -> assertThat(replicas).doesNotContain(3));
-        assertThat(ReplicaPlacement.place(cluster.image, 3, 20, 4))
+        assertThat(ReplicaPlacement.place(cluster.image, 3, 20, 4, 1))
                 .allSatisfy(replicas -> assertThat(replicas.get(0)).isNotEqualTo(3));
     }
 
@@ -139,7 +140,8 @@ class ReplicaPlacementTest {
                 image.topicIds(),
                 image.clusterConfigs(),
                 image.nextProducerId(),
-                featureLevel);
+                featureLevel,
+                Tables.EMPTY);
         return cluster;
     }
 

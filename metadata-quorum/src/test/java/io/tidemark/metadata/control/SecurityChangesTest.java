@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.Acls;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.Acl;
@@ -42,7 +43,15 @@ class SecurityChangesTest {
 
     private final List<String> printed = new ArrayList<>();
     private ClusterImage image = new ClusterImage(
-            0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
+            0,
+            "c",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
 
     @Test
     void aUserExistsWhileItHasAVerifierWhichIsNeverPrinted() throws MetadataFormatException {

@@ -87,7 +87,7 @@ class SiteBalancerTest {
         TwoSites sites = TwoSites.of("eeww");
         sites.set("delete.grace.ms", "999999999");
         PartitionKey key = sites.partition("orders", 2, 3, 0);
-        sites.cluster.ok(new ClusterCommand.DeleteTopic(key.topicId()));
+        sites.cluster.ok(new ClusterCommand.DeleteTopic(key.topicId(), null));
         sites.primary("e");
         sites.world.run(5);
 

@@ -13,6 +13,7 @@ import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.DrillAction;
 import java.util.List;
@@ -47,7 +48,8 @@ class SiteMaintenanceTest {
                 image.topicIds(),
                 image.clusterConfigs().plus(Sites.PRIMARY_RACK, "east").plus(Sites.SECONDARY_RACK, "west"),
                 image.nextProducerId(),
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 
     private RequestStop stop(int brokerId) {

@@ -20,6 +20,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import java.util.Arrays;
@@ -222,7 +223,8 @@ public final class TestCluster {
                 image.topicIds(),
                 image.clusterConfigs(),
                 image.nextProducerId(),
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 
     public static SortedMap<String, String> configs(String... keysAndValues) {

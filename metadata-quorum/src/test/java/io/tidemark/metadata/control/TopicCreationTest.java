@@ -144,13 +144,13 @@ class TopicCreationTest {
     void aDeletedNameIsFreeForAnotherTopic() {
         CreateTopic first = topic("orders", 1, 3);
         cluster.ok(first);
-        cluster.ok(new DeleteTopic(first.topicId()));
+        cluster.ok(new DeleteTopic(first.topicId(), null));
 
         UUID second = cluster.ok(topic("orders", 1, 3)).topicId();
 
         assertThat(cluster.image.topics()).containsOnlyKeys(second);
         assertThat(cluster.image.topicIds()).containsEntry("orders", second);
-        assertThat(cluster.submit(new DeleteTopic(first.topicId())).error())
+        assertThat(cluster.submit(new DeleteTopic(first.topicId(), null)).error())
                 .isEqualTo(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION);
     }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
-import io.tidemark.metadata.command.ClusterCommand;
 
 import static io.tidemark.metadata.control.TestCluster.P0;
 import static io.tidemark.metadata.control.TestCluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
@@ -64,7 +64,7 @@ class TopicDeletionTest {
     @Test
     void theGracePeriodIsTheTopicsConfigUnlessTheCommandSaysOtherwise() {
         cluster.ok(new AlterConfigs(List.of(new ConfigChange(TOPIC, "delete.grace.ms", "5000"))));
-        cluster.ok(new DeleteTopic(TOPIC));
+        cluster.ok(new DeleteTopic(TOPIC, null));
         assertThat(topic().isDeleted()).isTrue();
         cluster.ok(new DeleteTopic(TOPIC, 0L));
         assertThat(cluster.image.topics()).doesNotContainKey(TOPIC);
@@ -85,17 +85,17 @@ class TopicDeletionTest {
     @Test
     void theDefaultGraceIsADayExceptForCommandsOfOlderLevels() {
         TestCluster old = TestCluster.withPartition(2, 0, 1, 2);
-        old.ok(new DeleteTopic(TOPIC));
+        old.ok(new DeleteTopic(TOPIC, null));
         assertThat(old.image.topics()).isEmpty();
 
         long deletedMs = cluster.upgraded().nextTimeMs();
-        cluster.ok(new DeleteTopic(TOPIC));
+        cluster.ok(new DeleteTopic(TOPIC, null));
         assertThat(topic().purgeAtMs()).isEqualTo(deletedMs + 86_400_000);
     }
 
     @Test
     void aTopicWhoseNameIsTakenComesBackUnderAnother() {
-        cluster.upgraded().ok(new DeleteTopic(TOPIC));
+        cluster.upgraded().ok(new DeleteTopic(TOPIC, null));
         UUID second = new UUID(7, 8);
         cluster.ok(new CreateTopic("orders", second, 1, 1, TestCluster.configs(), List.of()));
 
@@ -109,7 +109,7 @@ class TopicDeletionTest {
 
     @Test
     void aDeletedTopicOutlastsTheRemovalOfAllButItsLastBroker() {
-        cluster.upgraded().ok(new DeleteTopic(TOPIC));
+        cluster.upgraded().ok(new DeleteTopic(TOPIC, null));
         for (int id = 0; id < 3; id++) {
             assertThat(cluster.image.topics()).containsKey(TOPIC);
             cluster.ok(new ClusterCommand.FenceBrokers(List.of(cluster.life(id))));
@@ -148,7 +148,8 @@ class TopicDeletionTest {
         defaults.ok(new DeleteTopic(TOPIC, 60_000L));
         defaults.ok(new AlterConfigs(List.of(new ConfigChange(null, "min.insync.replicas", "1"))));
         defaults.fence(0, 1, 2);
-        assertThat(defaults.submit(new UndeleteTopic(TOPIC, "")).error()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_REQUEST);
+        assertThat(defaults.submit(new UndeleteTopic(TOPIC, "")).error())
+                .isEqualTo(ErrorCode.ERROR_CODE_INVALID_REQUEST);
         defaults.restartKilled(1);
         defaults.ok(new UndeleteTopic(TOPIC, ""));
         assertThat(defaults.p0().leader()).isEqualTo(1);

@@ -80,7 +80,8 @@ class ClusterImagesTest {
                 TreePMap.<String, UUID>empty().plus("orders", second.topicId()),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
 
         ClusterDelta delta = ClusterImages.diff(before, after);
 
@@ -111,7 +112,8 @@ class ClusterImagesTest {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
         ClusterImage after = ClusterImage.EMPTY.atIndex(6);
 
         ClusterDelta delta = ClusterImages.diff(before, after);
@@ -182,7 +184,8 @@ class ClusterImagesTest {
                 TreePMap.<String, UUID>empty().plus("orders", TOPIC),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.FIRST);
+                FeatureLevel.FIRST,
+                Tables.EMPTY);
     }
 
     private static ClusterDelta change(long fromIndex, long toIndex, int partition, PartitionImage image) {
@@ -205,7 +208,8 @@ class ClusterImagesTest {
                 new TreeMap<>(),
                 null,
                 null,
-                null);
+                null,
+                TableChanges.NONE);
     }
 
     private static PartitionImage partition(int partitionEpoch) {

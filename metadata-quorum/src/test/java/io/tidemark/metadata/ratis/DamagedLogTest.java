@@ -128,7 +128,7 @@ class DamagedLogTest {
     }
 
     private static List<Path> segments(TestQuorum quorum, int id) throws IOException {
-        Path current = new QuorumIdentity(TestQuorum.CLUSTER)
+        Path current = new QuorumIdentity(TestQuorum.CLUSTER, 0)
                 .raftMeta(quorum.directory(id).resolve("quorum"))
                 .resolveSibling(".")
                 .normalize();

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MetadataStateMachineTest {
     private static final long TERM = 5;
 
-    private final ImageFeed feed = new ImageFeed();
+    private final ImageFeed feed = new ImageFeed(Integer.MAX_VALUE);
 
     @Test
     void theImagesIndexMovesOnlyWhenTheImageChanges(@TempDir Path dir) throws Exception {
@@ -115,7 +115,7 @@ class MetadataStateMachineTest {
 
     private MetadataStateMachine machine(Path dir, RaftEvents events) {
         FormattedDirectory directory = new FormattedDirectory(dir, "c1", 1, new UUID(1, 1));
-        return new MetadataStateMachine(feed, new QuorumBootstrap(directory), new DurableReplies(dir), events);
+        return new MetadataStateMachine(feed, new QuorumBootstrap(directory, 0), new DurableReplies(dir), events);
     }
 
     private static CommandAnswer apply(

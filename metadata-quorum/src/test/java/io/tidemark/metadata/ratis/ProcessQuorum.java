@@ -7,6 +7,7 @@ import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeDialer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class ProcessQuorum implements AutoCloseable {
         List<VoterAddress> addresses = format(root);
         this.voters = addresses.stream().map(ProcessQuorum::listed).collect(Collectors.joining(","));
         List<Endpoint> endpoints = addresses.stream().map(VoterAddress::grpc).toList();
-        this.client = RemoteMetadataClient.connect(TestQuorum.CLUSTER, endpoints);
+        this.client = RemoteMetadataClient.connect(TestQuorum.CLUSTER, endpoints, NodeDialer.PLAINTEXT);
         for (VoterAddress address : addresses) {
             start(address.nodeId(), roles);
         }

@@ -14,7 +14,7 @@ class QuorumBootstrapTest {
     @Test
     void aNewOrExistingQuorumDirectoryIsPrivate(@TempDir Path directory) throws Exception {
         DirectoryFormat.format(directory, "test-cluster", 1);
-        QuorumBootstrap bootstrap = new QuorumBootstrap(DirectoryFormat.open(directory));
+        QuorumBootstrap bootstrap = new QuorumBootstrap(DirectoryFormat.open(directory), 0);
         bootstrap.startupOption();
         assertPrivate(bootstrap.quorumDirectory());
 

@@ -48,7 +48,7 @@ class QuorumRebuildTest {
 
             quorum.runningIds().forEach(quorum::kill);
             // Without snapshots the image must come from the log, as after kill -9.
-            TestQuorum.deleteTree(new QuorumBootstrap(quorum.config(1).directory())
+            TestQuorum.deleteTree(new QuorumBootstrap(quorum.config(1).directory(), 0)
                     .groupDirectory()
                     .resolve("sm"));
             prepare(quorum).commit();

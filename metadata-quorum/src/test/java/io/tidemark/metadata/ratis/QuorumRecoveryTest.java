@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
-import jdk.jfr.consumer.RecordingFile;
-import jdk.jfr.Recording;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -10,6 +8,7 @@ import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.apache.ratis.util.MD5FileUtil;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -116,7 +117,8 @@ class QuorumRecoveryTest {
                     image.topicIds(),
                     image.clusterConfigs(),
                     image.nextProducerId(),
-                    FeatureLevel.LATEST + 1);
+                    FeatureLevel.LATEST + 1,
+                    Tables.EMPTY);
             rewriteSnapshots(current(quorum, 1).resolveSibling("sm"), SnapshotFile.encode(newer));
             assertThatExceptionOfType(QuorumStartException.class)
                     .isThrownBy(() -> quorum.start(1))
@@ -153,7 +155,7 @@ class QuorumRecoveryTest {
     void aVoterWithAnEmptyVoteFileRefusesToStart(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             quorum.stop(1);
-            Path raftMeta = new QuorumIdentity(TestQuorum.CLUSTER)
+            Path raftMeta = new QuorumIdentity(TestQuorum.CLUSTER, 0)
                     .raftMeta(quorum.directory(1).resolve("quorum"));
             Files.write(raftMeta, new byte[0]);
             assertThatExceptionOfType(QuorumStartException.class)
@@ -167,7 +169,7 @@ class QuorumRecoveryTest {
     void aFirstStartThatWasCutShortMayFoundAgain(@TempDir Path root) throws Exception {
         TestQuorum quorum = new TestQuorum(root);
         try (quorum) {
-            Path half = new QuorumIdentity(TestQuorum.CLUSTER)
+            Path half = new QuorumIdentity(TestQuorum.CLUSTER, 0)
                     .raftMeta(quorum.directory(1).resolve("quorum"))
                     .resolveSibling("raft-meta.tmp");
             Files.createDirectories(half.toAbsolutePath().getParent());
@@ -254,7 +256,7 @@ class QuorumRecoveryTest {
     }
 
     private static Path current(TestQuorum quorum, int id) {
-        Path current = new QuorumIdentity(TestQuorum.CLUSTER)
+        Path current = new QuorumIdentity(TestQuorum.CLUSTER, 0)
                 .raftMeta(quorum.directory(id).resolve("quorum"))
                 .getParent();
         if (current == null) {
@@ -317,9 +319,11 @@ class QuorumRecoveryTest {
                     .map(event -> String.valueOf(event.getString("path")))
                     .toList();
             Path group = current(quorum, away).getParent();
-            assertThat(paths).anyMatch(path -> path.matches(Pattern.quote(group + "/tmp/") + ".*/snapshot\\.\\d+_\\d+"));
+            assertThat(paths)
+                    .anyMatch(path -> path.matches(Pattern.quote(group + "/tmp/") + ".*/snapshot\\.\\d+_\\d+"));
             assertThat(paths).contains(group.toString());
-            quorum.runningIds().forEach(id -> assertThat(paths).contains(current(quorum, id).toString()));
+            quorum.runningIds().forEach(id -> assertThat(paths)
+                    .contains(current(quorum, id).toString()));
         }
     }
 }

@@ -19,6 +19,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -143,7 +144,7 @@ class RemoteMetadataClientTest {
     void aClientOfAnotherClusterIsRefused(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 RemoteMetadataClient stranger =
-                        RemoteMetadataClient.connect("another-cluster", quorum.grpcEndpoints())) {
+                        RemoteMetadataClient.connect("another-cluster", quorum.grpcEndpoints(), NodeDialer.PLAINTEXT)) {
             CommandAnswer answer = submit(stranger, new AllocateProducerIds(1));
             assertThat(answer.error()).isEqualTo(ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID);
             assertThat(stranger.image()).isEqualTo(ClusterImage.EMPTY);
@@ -174,7 +175,7 @@ class RemoteMetadataClientTest {
     @Tag("ci")
     void withoutAnyNodeNothingHangsAndClosingLeavesNoThread() throws Exception {
         List<Endpoint> nobody = FreeEndpoints.take(2);
-        RemoteMetadataClient client = RemoteMetadataClient.connect("c1", nobody);
+        RemoteMetadataClient client = RemoteMetadataClient.connect("c1", nobody, NodeDialer.PLAINTEXT);
         assertThat(allocate(client).error()).isEqualTo(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE);
         CompletableFuture<HeartbeatAnswer> unanswered =
                 client.heartbeat(heartbeat(new BrokerLife(1, 1))).toCompletableFuture();

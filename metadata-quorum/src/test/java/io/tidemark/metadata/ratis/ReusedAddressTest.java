@@ -10,6 +10,7 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,9 @@ class ReusedAddressTest {
         try (TestVoter stranger = TestVoter.start(other.withReserve(1 << 16));
                 TestQuorum quorum = new TestQuorum(root, 1);
                 RemoteMetadataClient client = RemoteMetadataClient.connect(
-                        TestQuorum.CLUSTER, List.of(quorum.grpcEndpoints().get(0), reused.grpc()))) {
+                        TestQuorum.CLUSTER,
+                        List.of(quorum.grpcEndpoints().get(0), reused.grpc()),
+                        NodeDialer.PLAINTEXT)) {
             quorum.startAll();
             Await.until("the client has an image", () -> client.image().index() >= 0);
             quorum.kill(1);

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DemotionRecord;
 import java.io.IOException;
@@ -126,6 +127,7 @@ class SnapshotFileTest {
                 TreePMap.singleton("orders", topicId),
                 TreePMap.singleton("min.insync.replicas", "2"),
                 5000,
-                FeatureLevel.THROTTLED_MOVES);
+                FeatureLevel.THROTTLED_MOVES,
+                Tables.EMPTY);
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,7 +45,7 @@ final class TestBroker implements AutoCloseable {
 
     TestBroker(int brokerId, List<Endpoint> quorum) throws IOException {
         this.brokerId = brokerId;
-        this.client = RemoteMetadataClient.connect(TestQuorum.CLUSTER, quorum);
+        this.client = RemoteMetadataClient.connect(TestQuorum.CLUSTER, quorum, NodeDialer.PLAINTEXT);
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 

@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.VoterReplication;
 import java.io.IOException;
@@ -194,7 +195,7 @@ final class TestQuorum implements AutoCloseable {
     }
 
     RemoteMetadataClient client() {
-        RemoteMetadataClient client = RemoteMetadataClient.connect(CLUSTER, grpcEndpoints());
+        RemoteMetadataClient client = RemoteMetadataClient.connect(CLUSTER, grpcEndpoints(), NodeDialer.PLAINTEXT);
         clients.add(client);
         return client;
     }
@@ -245,7 +246,8 @@ final class TestQuorum implements AutoCloseable {
                 image.topicIds(),
                 image.clusterConfigs(),
                 image.nextProducerId(),
-                image.featureLevel());
+                image.featureLevel(),
+                Tables.EMPTY);
     }
 
     @Override

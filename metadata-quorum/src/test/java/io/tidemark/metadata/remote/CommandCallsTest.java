@@ -12,6 +12,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.ratis.FreePorts;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.SubmitCommandRequest;
@@ -40,7 +41,7 @@ class CommandCallsTest {
 
     private final int port = FreePorts.take(1).get(0);
     private final RemoteMetadataClient client =
-            RemoteMetadataClient.connect("c1", List.of(new Endpoint("127.0.0.1", port)));
+            RemoteMetadataClient.connect("c1", List.of(new Endpoint("127.0.0.1", port)), NodeDialer.PLAINTEXT);
     /** What nodes took, in the order in which they did: how many producer ids each command asks for. */
     private final BlockingQueue<Integer> taken = new LinkedBlockingQueue<>();
 

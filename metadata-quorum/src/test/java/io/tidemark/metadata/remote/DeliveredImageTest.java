@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.FollowMetadataResponse;
 import java.util.ArrayList;
@@ -61,7 +62,8 @@ class DeliveredImageTest {
                 ClusterImage.EMPTY.topicIds(),
                 ClusterImage.EMPTY.clusterConfigs(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
         delivered.apply(FollowMetadataResponse.newBuilder()
                 .setImage(MetadataCodec.toProto(other))
                 .build());

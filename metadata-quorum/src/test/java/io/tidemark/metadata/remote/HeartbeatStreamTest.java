@@ -11,6 +11,7 @@ import io.tidemark.metadata.client.HeartbeatAnswer;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.BrokerHeartbeatsRequest;
 import io.tidemark.v1.BrokerHeartbeatsResponse;
 import io.tidemark.v1.ControllerServiceGrpc;
@@ -37,7 +38,8 @@ class HeartbeatStreamTest {
                 .directExecutor()
                 .build()
                 .start();
-        client = RemoteMetadataClient.connect("c1", List.of(new Endpoint("127.0.0.1", server.getPort())));
+        client = RemoteMetadataClient.connect(
+                "c1", List.of(new Endpoint("127.0.0.1", server.getPort())), NodeDialer.PLAINTEXT);
     }
 
     @AfterEach

@@ -7,6 +7,7 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.v1.DeltaRecord;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ImageFeedTest {
-    private final ImageFeed feed = new ImageFeed();
+    private final ImageFeed feed = new ImageFeed(Integer.MAX_VALUE);
 
     @Test
     void remembersTheChangesAfterAnIndex() {
@@ -105,7 +106,8 @@ class ImageFeedTest {
                 Map.of("key", "v".repeat(1 << 20)),
                 null,
                 null,
-                null);
+                null,
+                TableChanges.NONE);
     }
 
     private static ClusterImage imageAt(long index) {

@@ -8,6 +8,7 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ControllerHint;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.FollowMetadataRequest;
@@ -31,7 +32,7 @@ class ImageFollowerTest {
         ServerSocket failing = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         int port = failing.getLocalPort();
         Endpoint node = new Endpoint("127.0.0.1", port);
-        try (RemoteMetadataClient client = RemoteMetadataClient.connect("c1", List.of(node))) {
+        try (RemoteMetadataClient client = RemoteMetadataClient.connect("c1", List.of(node), NodeDialer.PLAINTEXT)) {
             try (failing) {
                 failing.accept().close();
             }

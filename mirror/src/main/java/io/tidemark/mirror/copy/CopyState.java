@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import io.tidemark.text.internal.UncodedMessages;
-
 /** What the copier of a partition is doing. */
 public enum CopyState {
     /** The source has not responded since this broker became the leader. */
@@ -39,10 +37,5 @@ public enum CopyState {
                     BATCH_REJECTED,
                     SOURCE_STARTS_EARLIER -> true;
         };
-    }
-
-    /** Whether a stop reason that was stored without a code says that the source lost records that were copied. */
-    public static boolean isTruncation(String stopReason) {
-        return UncodedMessages.isTruncation(stopReason);
     }
 }

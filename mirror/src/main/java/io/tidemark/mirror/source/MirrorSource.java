@@ -7,14 +7,6 @@ import java.util.Map;
 
 /** The metadata of a source cluster. Thread-safe. Calls block, time out after five seconds, and fail with {@link SourceException}. */
 public interface MirrorSource extends AutoCloseable {
-    /**
-     * Opens {@code [scheme://]host:port[,host:port...]}. Connects on first use.
-     *
-     * @throws IllegalArgumentException if the address or a setting is invalid
-     */
-    static MirrorSource open(String source, Map<String, String> settings) {
-        return open(SourceAddress.parse(source, settings));
-    }
 
     /** Opens an address whose settings are trusted: they can name files. See {@link SourceCredentials}. */
     static MirrorSource open(SourceAddress address) {

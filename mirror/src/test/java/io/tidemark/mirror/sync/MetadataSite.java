@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
@@ -65,7 +66,8 @@ final class MetadataSite {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
     }
 
     /** Before any table has a row. */
@@ -78,7 +80,8 @@ final class MetadataSite {
                 image.topicIds(),
                 image.clusterConfigs(),
                 0,
-                level);
+                level,
+                Tables.EMPTY);
     }
 
     void apply(ClusterCommand command) {

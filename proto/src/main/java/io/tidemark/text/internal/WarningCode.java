@@ -463,11 +463,6 @@ public enum WarningCode {
         this.severity = severity;
     }
 
-    /** The severity of its warnings, unless {@link Warnings#accepted} lowers it. */
-    public WarningSeverity severity() {
-        return severity;
-    }
-
     /** A warning about the operation as a whole. */
     public PlanWarning of(String message) {
         return of(List.of(), message);

@@ -34,7 +34,7 @@ class StoredTopicsTest {
         MarkedStore store = new MarkedStore(new CountedStore(objects, requests::add), "t");
         String committed = root(store, prefix(1, 2), 1, "orders");
         new Head(store, prefix(1, 2))
-                .publish(TierContent.newBuilder().setRootKey(committed).build());
+                .publish(TierContent.newBuilder().setRootKey(committed).build(), null, List.of());
         root(store, prefix(1, 2), 2, "uncommitted");
         root(store, prefix(2, 0), 1, "headless");
         Files.createDirectories(directory.resolve(prefix(3, 0)));

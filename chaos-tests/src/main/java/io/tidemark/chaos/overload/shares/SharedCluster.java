@@ -14,6 +14,7 @@ import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.security.Acls;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclOperation;
 import io.tidemark.v1.AclPatternType;
@@ -154,6 +155,7 @@ final class SharedCluster implements AutoCloseable {
                 certificate("ssl.ca.location"),
                 stranger ? null : certificate("ssl.certificate.location"),
                 null,
+                new StorePasswords(null, null, null),
                 null,
                 true);
         SslContext context = protocol == Protocol.GRPC ? tls.grpcContext() : tls.context();

@@ -10,6 +10,7 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -82,8 +83,13 @@ class GreedyCallerTest {
     }
 
     private static void floodUntil(Requests requests, Protocol protocol, BooleanSupplier done) throws Exception {
-        ClientTls tls =
-                ClientTls.load(cluster.security().caFile(), cluster.security().userFile("admin"), null, null, true);
+        ClientTls tls = ClientTls.load(
+                cluster.security().caFile(),
+                cluster.security().userFile("admin"),
+                null,
+                new StorePasswords(null, null, null),
+                null,
+                true);
         String[] address = cluster.bootstrapServers().split(":", -1);
         try (GreedyCaller greedy = new GreedyCaller(
                 new Flood(Flood.Manner.REPEAT, 1, 1, 100),

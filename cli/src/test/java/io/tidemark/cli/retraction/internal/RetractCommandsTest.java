@@ -247,7 +247,7 @@ class RetractCommandsTest {
                     log.batches.stream().map(LogBatch::arrivalMs).toList(),
                     0);
             transfers
-                    .importChunk(new TransferPartition(name, id, 0, owner), new ImportChunk(0, batches))
+                    .importChunk(new TransferPartition(name, id, 0, owner), new ImportChunk(0, batches, 0, 0))
                     .join();
             admin.alterTopics(List.of(TopicAlteration.newBuilder()
                     .setTopicId(id)
@@ -409,7 +409,7 @@ class RetractCommandsTest {
 
     private static boolean lacksRetraction(Admin admin, String topic) {
         return new Diagnostics(admin)
-                .doctor(List.of(topic)).stream()
+                .doctor(List.of(topic), Diagnostics.BACKUP_MAX_AGE).stream()
                         .anyMatch(finding -> finding.code() == FindingCode.TOPIC_COPY_LACKS_RETRACTION);
     }
 

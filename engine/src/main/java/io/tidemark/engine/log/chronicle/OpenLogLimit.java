@@ -81,9 +81,4 @@ final class OpenLogLimit {
         unasked.remove(log);
         asked.remove(log);
     }
-
-    /** How many logs hold files. */
-    synchronized int count() {
-        return unasked.size() + asked.size();
-    }
 }

@@ -20,20 +20,6 @@ public final class MemoryLogStore implements LogStore {
     private final @Nullable Supplier<LogFold> folds;
     private final Map<String, Entry> entries = new TreeMap<>();
 
-    /** With the system's clock. */
-    public MemoryLogStore() {
-        this(System::currentTimeMillis);
-    }
-
-    /**
-     * With a given clock.
-     *
-     * @param clockMs wall clock, milliseconds since 1970-01-01 UTC
-     */
-    public MemoryLogStore(LongSupplier clockMs) {
-        this(clockMs, null);
-    }
-
     /**
      * Keeps the producer state of deleted batches, as a store on disk does.
      *

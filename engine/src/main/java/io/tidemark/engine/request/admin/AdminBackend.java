@@ -62,33 +62,6 @@ public record AdminBackend(
         int brokerPartitions) {
     private static final long TIMEOUT_MS = 15_000;
 
-    /** For a broker whose volume has an unknown size, and without a limit on the partitions of users. */
-    public AdminBackend(
-            MetadataClient metadata,
-            ImageProgress progress,
-            StartingBrokers starting,
-            BrokerIdentity identity,
-            String clusterId,
-            int partitionCount,
-            int replicationFactor,
-            Map<String, String> nodeConfigs,
-            Supplier<BrokerSnapshot> snapshot,
-            Authorizer authorizer) {
-        this(
-                metadata,
-                progress,
-                starting,
-                identity,
-                clusterId,
-                partitionCount,
-                replicationFactor,
-                nodeConfigs,
-                snapshot,
-                authorizer,
-                () -> 0,
-                Integer.MAX_VALUE);
-    }
-
     /** Whether the image may lack changes from before this node started. A listing would then make things look deleted. */
     boolean isStarting() {
         return !authorizer.isReady() || metadata.image().clusterId().isEmpty();

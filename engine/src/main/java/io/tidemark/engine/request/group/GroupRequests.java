@@ -21,7 +21,6 @@ import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.internal.coordinator.ConsumerTimes;
-import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
@@ -79,19 +78,6 @@ public final class GroupRequests {
     private final TopicAccess topics;
     private final TransactionalCommits transactional;
     private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
-
-    /** Creates the operations on one broker's coordinators, without transactions. */
-    public GroupRequests(
-            GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock, Authorizer authorizer) {
-        this(
-                host,
-                settings,
-                image,
-                clock,
-                authorizer,
-                (grant, result) -> result.accept(Results.failed(
-                        ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, "this broker has no transaction coordinator")));
-    }
 
     /** Creates the operations on one broker's coordinators. {@code grants} calls transaction coordinators. */
     public GroupRequests(

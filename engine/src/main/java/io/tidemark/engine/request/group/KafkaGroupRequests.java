@@ -48,11 +48,6 @@ public final class KafkaGroupRequests {
         this.authorizer = authorizer;
     }
 
-    /** The interval between the heartbeats of a KIP-848 member. */
-    public int heartbeatIntervalMs() {
-        return settings.heartbeatIntervalMs();
-    }
-
     /** The same for one group, whose configs may override it. */
     public int heartbeatIntervalMs(String groupId) {
         return ConsumerTimes.of(image.get(), groupId, settings).heartbeatIntervalMs();

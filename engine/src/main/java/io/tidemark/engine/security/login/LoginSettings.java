@@ -31,16 +31,6 @@ public record LoginSettings(
     /** Every supported mechanism. */
     public static final List<String> MECHANISMS = List.of("SCRAM-SHA-256", "SCRAM-SHA-512", PLAIN, OAUTHBEARER, GSSAPI);
 
-    /** Settings without Kerberos. */
-    public LoginSettings(
-            boolean required,
-            boolean plaintextAllowed,
-            List<String> mechanisms,
-            PrincipalRules rules,
-            @Nullable Tokens tokens) {
-        this(required, plaintextAllowed, mechanisms, rules, tokens, Map.of());
-    }
-
     /**
      * Which tokens are accepted.
      *

@@ -66,10 +66,6 @@ public final class PrincipalRules {
         return userOf(certificate.getSubjectX500Principal().getName(), NodeIdentity.uris(certificate));
     }
 
-    String userOf(String subject) {
-        return userOf(subject, List.of());
-    }
-
     /** The user name for a subject in RFC 2253 form. A certificate with several URI names has no URI identity. */
     String userOf(String subject, List<String> uris) {
         for (Rule rule : rules) {

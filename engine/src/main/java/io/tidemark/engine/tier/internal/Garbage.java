@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * root does not reach will never be listed again. That holds for a row of any age. Every call blocks.
  */
 public record Garbage(TierStore store, TierTree tree, String tierId, Deletions deletions, RootOrigins origins) {
-    public Garbage(TierStore store, TierTree tree, String tierId) {
-        this(store, tree, tierId, new Deletions(), RootOrigins.UNKNOWN);
-    }
 
     /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
     public void collect(TierRecord row) throws TierException {

@@ -108,10 +108,6 @@ public record Head(TierStore store, String prefix) {
         }
     }
 
-    public void publish(TierContent content) throws TierException {
-        publish(content, null, List.of());
-    }
-
     /**
      * A tier without records gets no new head, so that its prefix stays empty.
      *

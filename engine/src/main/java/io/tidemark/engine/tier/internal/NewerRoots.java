@@ -20,10 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param epochs the leader's epochs
  */
 public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOffset, long logEndOffset) {
-    /** The change that takes up the newest complete root, as far as its epochs agree with the log; null if there is none. A root with the only copy of some records is taken even if it is incomplete. Blocks. */
-    public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix) throws TierException {
-        return find(store, tree, prefix, tree.roots(prefix));
-    }
 
     /** As the other method, with the prefix's roots, newest first. */
     public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix, List<TierKey> listed)

@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -154,7 +155,8 @@ class KafkaMetricsTest {
                 TreePMap.from(Map.of("orders", ORDERS, "quiet", QUIET)),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
         StringWriter text = new StringWriter();
         new KafkaScrape(
                         new KafkaScrape.View(1, 2, image),

@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchOffsetsRequest;
@@ -41,7 +42,8 @@ class GroupWireTest {
             TreePMap.singleton("open", OPEN).plus("secret", SECRET),
             TreePMap.empty(),
             0,
-            FeatureLevel.LATEST);
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
 
     private final GroupWire wire = new GroupWire(
             () -> IMAGE, (context, permission, resource) -> !resource.equals("secret"), RequestContext.LOCAL);
@@ -74,7 +76,8 @@ class GroupWireTest {
                 TreePMap.singleton("open", OPEN),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
         GroupWire later = new GroupWire(
                 () -> image, (context, permission, resource) -> !resource.equals("secret"), RequestContext.LOCAL);
         FetchOffsetsRequest all = FetchOffsetsRequest.getDefaultInstance();

@@ -20,6 +20,7 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.Acls;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
@@ -59,7 +60,15 @@ class AclAuthorizerTest {
             ShareRefusals.NONE,
             Set.of(ROOT.principal()));
     private ClusterImage image = new ClusterImage(
-            0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
+            0,
+            "c",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
 
     @ParameterizedTest
     @CsvSource(textBlock = """

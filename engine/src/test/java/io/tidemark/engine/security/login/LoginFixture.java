@@ -26,7 +26,8 @@ final class LoginFixture implements Users, LoginEvents, Clock {
 
     Authenticator authenticator(LoginSettings.@Nullable Tokens tokens) throws IOException {
         return new Authenticator(
-                new LoginSettings(true, true, LoginSettings.MECHANISMS, PrincipalRules.parse("DEFAULT"), tokens),
+                new LoginSettings(
+                        true, true, LoginSettings.MECHANISMS, PrincipalRules.parse("DEFAULT"), tokens, Map.of()),
                 this,
                 this,
                 this);

@@ -14,6 +14,7 @@ import io.tidemark.v1.ScramVerifier;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +85,7 @@ class PasswordLoginTest {
     @Test
     void basicIgnoresTheVerifierOfADisabledMechanism() throws IOException {
         var settings = new LoginSettings(
-                true, false, List.of("SCRAM-SHA-512", "PLAIN"), PrincipalRules.parse("DEFAULT"), null);
+                true, false, List.of("SCRAM-SHA-512", "PLAIN"), PrincipalRules.parse("DEFAULT"), null, Map.of());
         try (Authenticator logins = new Authenticator(settings, node, node, node)) {
             assertThat(outcome(logins.login(TLS, basic("user:pencil")))).startsWith("refused");
         }

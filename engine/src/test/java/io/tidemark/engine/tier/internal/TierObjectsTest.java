@@ -50,7 +50,7 @@ class TierObjectsTest {
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final TierStore store = new MapStore();
     private final TierTree tree = new TierTree(store);
-    private final Garbage garbage = new Garbage(store, tree, "ours");
+    private final Garbage garbage = new Garbage(store, tree, "ours", new Deletions(), RootOrigins.UNKNOWN);
     private TierRecord row =
             Tiers.row(Map.of(), KEY).toBuilder().setClosed(false).build();
     private final Set<String> held = new HashSet<>();
@@ -150,9 +150,9 @@ class TierObjectsTest {
                 .addAdoptedPrefixes(PREFIX)
                 .setAdoptedEndOffset(4)
                 .build();
-        new Garbage(store, tree, "third").purge(adopted);
+        new Garbage(store, tree, "third", new Deletions(), RootOrigins.UNKNOWN).purge(adopted);
         assertThat(objects).hasSize(4);
-        new Garbage(store, tree, "theirs").purge(adopted);
+        new Garbage(store, tree, "theirs", new Deletions(), RootOrigins.UNKNOWN).purge(adopted);
         assertThat(objects).hasSize(3);
     }
 
@@ -169,7 +169,7 @@ class TierObjectsTest {
                 .addAllAdoptedPrefixes(List.of(PREFIX, between))
                 .setAdoptedEndOffset(4)
                 .build();
-        Garbage theirs = new Garbage(store, tree, "theirs");
+        Garbage theirs = new Garbage(store, tree, "theirs", new Deletions(), RootOrigins.UNKNOWN);
 
         assertThat(theirs.purge(adopted)).isTrue();
         assertThat(theirs.hold(adopted)).contains("between/heartbeat");
@@ -191,7 +191,7 @@ class TierObjectsTest {
                 .setAdoptedEndOffset(4)
                 .build();
         TierRecord trimmed = adopted.toBuilder().setContent(Tiers.emptyAt(4)).build();
-        Garbage theirs = new Garbage(store, tree, "theirs");
+        Garbage theirs = new Garbage(store, tree, "theirs", new Deletions(), RootOrigins.UNKNOWN);
 
         assertThat(theirs.hold(adopted)).isEmpty();
         assertThat(theirs.hold(trimmed)).contains("--old-cluster-stopped", "ours/heartbeat");
@@ -215,7 +215,7 @@ class TierObjectsTest {
                 .addAdoptedPrefixes(PREFIX)
                 .setAdoptedEndOffset(4)
                 .build();
-        Garbage theirs = new Garbage(store, tree, "theirs");
+        Garbage theirs = new Garbage(store, tree, "theirs", new Deletions(), RootOrigins.UNKNOWN);
 
         theirs.purge(adopted);
         assertThat(objects.keySet()).anyMatch(key -> key.contains("/data-"));
@@ -251,7 +251,7 @@ class TierObjectsTest {
         commit(1);
         TierContent first = row.getContent();
         commit(1);
-        head.publish(first);
+        head.publish(first, null, List.of());
 
         garbage.collect(row);
 
@@ -282,16 +282,16 @@ class TierObjectsTest {
         commit(1);
         TierContent first = row.getContent();
         assertThat(head.doubt(1)).contains("offsets 0 to 3");
-        head.publish(first);
+        head.publish(first, null, List.of());
         commit(1);
         assertThat(head.doubt(0)).isEmpty();
         assertThat(head.doubt(1)).contains("offsets 4 to 7");
 
-        head.publish(Tiers.below(row.getContent(), 6));
+        head.publish(Tiers.below(row.getContent(), 6), null, List.of());
         assertThat(head.doubt(1)).as("after a failback").isEmpty();
 
         garbage.collect(row);
-        head.publish(first);
+        head.publish(first, null, List.of());
         assertThat(head.doubt(0)).contains(first.getRootKey() + " is missing");
     }
 
@@ -353,7 +353,8 @@ class TierObjectsTest {
     }
 
     private TierChange newer(TierRecord known, EpochHistory epochs) throws TierException {
-        return Objects.requireNonNull(new NewerRoots(known, epochs, 6, 100).find(store, tree, PREFIX))
+        return Objects.requireNonNull(
+                        new NewerRoots(known, epochs, 6, 100).find(store, tree, PREFIX, tree.roots(PREFIX)))
                 .build();
     }
 

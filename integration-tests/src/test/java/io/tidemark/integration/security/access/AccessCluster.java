@@ -9,6 +9,7 @@ import io.tidemark.security.Acls;
 import io.tidemark.testkit.ClusterSecurity;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
 import io.tidemark.v1.AclOperation;
@@ -152,7 +153,10 @@ final class AccessCluster implements AutoCloseable {
             } else if (!user.equals(ANONYMOUS)) {
                 key = nodes.security().userFile(user);
             }
-            tls.put(user, ClientTls.load(nodes.security().caFile(), key, key, null, true));
+            tls.put(
+                    user,
+                    ClientTls.load(
+                            nodes.security().caFile(), key, key, new StorePasswords(null, null, null), null, true));
         }
         return tls.get(user);
     }

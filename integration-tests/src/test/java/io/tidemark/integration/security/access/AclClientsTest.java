@@ -14,6 +14,7 @@ import io.tidemark.client.serialization.TypedProducer;
 import io.tidemark.testkit.ClusterSecurity;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
 import java.io.IOException;
@@ -175,7 +176,7 @@ class AclClientsTest {
         Path key = nodes.security().userFile(user);
         try (GrpcCaller caller = new GrpcCaller(
                 nodes.bootstrapServers().split(",", -1)[0],
-                ClientTls.load(nodes.security().caFile(), key, key, null, true),
+                ClientTls.load(nodes.security().caFile(), key, key, new StorePasswords(null, null, null), null, true),
                 ByteString.EMPTY)) {
             return caller.call("ControllerService/DescribeQuorum", "");
         }

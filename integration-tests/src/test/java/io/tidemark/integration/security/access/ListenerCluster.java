@@ -14,7 +14,9 @@ import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.CertificateDirectory;
 import io.tidemark.pki.ClusterAuthorities;
+import io.tidemark.pki.Validity;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,10 +67,11 @@ final class ListenerCluster implements AutoCloseable {
         ports = FreePorts.take(size * Port.values().length);
         ClusterAuthorities authorities = ClusterAuthorities.createLocal(directory.resolve("certs"), 0);
         files = authorities.files();
-        CertificateAuthority outside = CertificateAuthority.create("public");
+        CertificateAuthority outside = CertificateAuthority.create("public", Validity.days(Validity.DEFAULT_CA_DAYS));
         publicCa = directory.resolve("public-ca.crt");
         outside.writeCertificate(publicCa);
-        outside.issueServer(List.of("localhost")).write(directory.resolve("public.pem"));
+        outside.issueServer(List.of("localhost"), Validity.days(Validity.DEFAULT_DAYS))
+                .write(directory.resolve("public.pem"));
         try {
             for (int id : ids) {
                 authorities.nodeCa().issueNode(id, List.of(INSIDE)).write(files.node(id));
@@ -142,7 +145,7 @@ final class ListenerCluster implements AutoCloseable {
 
     /** Trusts only the public CA. */
     ClientTls tls(@Nullable Path key) throws IOException {
-        return ClientTls.load(publicCa, key, null, null, true);
+        return ClientTls.load(publicCa, key, null, new StorePasswords(null, null, null), null, true);
     }
 
     ClientConfig client(Port port) {

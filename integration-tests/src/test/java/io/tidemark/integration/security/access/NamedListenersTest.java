@@ -16,6 +16,7 @@ import io.tidemark.integration.kafka.DataClients;
 import io.tidemark.integration.security.access.ListenerCluster.Port;
 import io.tidemark.text.HostPort;
 import io.tidemark.tls.ClientTls;
+import io.tidemark.tls.StorePasswords;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -228,11 +229,15 @@ class NamedListenersTest {
             ByteString id = prepare(stated);
             String address = stated.inside(1, Port.NODES);
             Path ca = stated.files.nodeCa();
-            ClientTls user = ClientTls.load(ca, stated.files.user("admin"), null, null, true);
+            ClientTls user = ClientTls.load(
+                    ca, stated.files.user("admin"), null, new StorePasswords(null, null, null), null, true);
             Map<String, Object> login = new HashMap<>(sasl(stated, "SASL_SSL", "PLAIN"));
             login.putAll(Map.of("bootstrap.servers", address, "ssl.truststore.location", ca.toString()));
-            try (GrpcCaller node =
-                            new GrpcCaller(address, ClientTls.load(ca, stated.files.node(1), null, null, true), id);
+            try (GrpcCaller node = new GrpcCaller(
+                            address,
+                            ClientTls.load(
+                                    ca, stated.files.node(1), null, new StorePasswords(null, null, null), null, true),
+                            id);
                     GrpcCaller grpcCertificate = new GrpcCaller(address, user, id);
                     KafkaCaller kafkaCertificate = new KafkaCaller(address, user, id);
                     Admin grpcPassword = Admin.create(ClientConfig.of(address)

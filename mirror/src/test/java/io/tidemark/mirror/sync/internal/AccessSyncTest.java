@@ -29,6 +29,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.mirror.sync.AclSync;
 import io.tidemark.security.Acls;
 import io.tidemark.security.ScramVerifiers;
@@ -69,7 +70,15 @@ class AccessSyncTest {
     private final MirrorLink.Builder link =
             MirrorLink.newBuilder().setSpec(MirrorSpec.newBuilder().setAccess(EVERYTHING));
     private ClusterImage image = new ClusterImage(
-            1, "west", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
+            1,
+            "west",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
     private boolean exports = true;
     private List<MirrorProblem> omissions = List.of();
 

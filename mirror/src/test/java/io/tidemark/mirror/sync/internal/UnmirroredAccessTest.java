@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.mirror.sync.AclSync;
 import io.tidemark.security.Acls;
 import io.tidemark.security.ScramVerifiers;
@@ -287,7 +288,8 @@ class UnmirroredAccessTest {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
 
         private record Comparison(AccessSync users, AclSync acls, WithheldAccess withheld, SharedAccess shared) {}
 

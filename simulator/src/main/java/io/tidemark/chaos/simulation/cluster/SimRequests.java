@@ -5,6 +5,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ClientQuotas;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.ImportRequests;
@@ -39,7 +40,13 @@ public record SimRequests(
             EngineMetrics metrics,
             Clock clock) {
         DataPath path = new DataPath(
-                directory, metadata::image, Authorizer.ALLOW_ALL, NodeMemory.of(LIMITS), metrics, Runnable::run);
+                directory,
+                metadata::image,
+                Authorizer.ALLOW_ALL,
+                NodeMemory.of(LIMITS),
+                metrics,
+                Runnable::run,
+                ClientQuotas.none());
         return new SimRequests(
                 new ProduceRequests(path, topics, new ProducerIds(metadata), clock),
                 new FetchRequests(path),

@@ -208,7 +208,7 @@ class TruthExcusesTest {
     }
 
     private static PartitionLog open() throws IOException {
-        return new MemoryLogStore()
+        return new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", new UUID(1, 1), 0, new LogConfig(1, 60_000, 1 << 20))
                 .log();
     }

@@ -20,7 +20,7 @@ class TruthTest {
 
     /** One record per given leader epoch. */
     private static PartitionLog log(int... leaderEpochs) throws IOException {
-        PartitionLog log = new MemoryLogStore()
+        PartitionLog log = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", new UUID(1, 1), 0, new LogConfig(1 << 20, 60_000, 1 << 20))
                 .log();
         for (int offset = 0; offset < leaderEpochs.length; offset++) {

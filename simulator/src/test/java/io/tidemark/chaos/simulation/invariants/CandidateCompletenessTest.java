@@ -38,7 +38,7 @@ class CandidateCompletenessTest {
     }
 
     private static PartitionLog emptyAt(long offset) throws IOException {
-        PartitionLog log = new MemoryLogStore()
+        PartitionLog log = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", new UUID(1, 1), 0, new LogConfig(1 << 20, 60_000, 1 << 20))
                 .log();
         log.restartAt(offset, null);

@@ -6,7 +6,6 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import io.tidemark.engine.group.internal.share.ShareSettings;
 import io.tidemark.engine.group.internal.share.ShareTotals;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Permission;
@@ -227,10 +226,5 @@ public final class ShareRequests {
 
     public int sessionCount() {
         return sessions.count();
-    }
-
-    /** The memory of sessions and share-partitions. */
-    public Account memory() {
-        return parts.memory();
     }
 }

@@ -39,11 +39,6 @@ public final class RemovedReplicas {
         removals.remove(key);
     }
 
-    /** Takes out the removals that are due; those that the image does not confirm are only forgotten. */
-    public List<PartitionKey> takeDue(ClusterImage image, long nowMs) {
-        return takeDue(image, nowMs, key -> true);
-    }
-
     /** As the other method, but leaves the removals whose logs are still needed. */
     public List<PartitionKey> takeDue(ClusterImage image, long nowMs, Predicate<PartitionKey> isUnneeded) {
         return take(image, nowMs, false, isUnneeded);

@@ -32,7 +32,7 @@ class RecentBatchesTest {
             @ForAll @IntRange(min = 1, max = 2_000) int maxBytes,
             @ForAll @IntRange(max = 900) int upperOffset)
             throws IOException {
-        PartitionLog log = new MemoryLogStore()
+        PartitionLog log = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("orders", new UUID(0, 1), 0, LogConfig.DEFAULT)
                 .log();
         List<Long> held = new ArrayList<>();

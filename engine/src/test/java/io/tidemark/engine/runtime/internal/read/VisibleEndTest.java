@@ -31,7 +31,7 @@ class VisibleEndTest {
     private final VisibleEnd end;
 
     VisibleEndTest() throws IOException {
-        log = new MemoryLogStore()
+        log = new MemoryLogStore(System::currentTimeMillis, null)
                 .open("t", new UUID(1, 1), 0, LogConfig.DEFAULT)
                 .log();
         end = new VisibleEnd(log, truncations);

@@ -8,6 +8,7 @@ import io.tidemark.engine.runtime.TestCluster;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.Tables;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +47,8 @@ class AssignmentsTest {
                 image.topicIds(),
                 image.clusterConfigs(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
 
         assertThat(Assignments.of(
                                 fenced,

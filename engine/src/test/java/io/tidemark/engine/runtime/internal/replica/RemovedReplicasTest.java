@@ -24,11 +24,11 @@ class RemovedReplicasTest {
     void deletesAfterTheDelayWhatIsNotAssigned() {
         removed.onRemoved(KEY, 7, 6, 100);
 
-        assertThat(removed.takeDue(withoutBroker4, 100 + RemovedReplicas.DELAY_MS - 1))
+        assertThat(removed.takeDue(withoutBroker4, 100 + RemovedReplicas.DELAY_MS - 1, key -> true))
                 .isEmpty();
-        assertThat(removed.takeDue(withoutBroker4, 100 + RemovedReplicas.DELAY_MS))
+        assertThat(removed.takeDue(withoutBroker4, 100 + RemovedReplicas.DELAY_MS, key -> true))
                 .containsExactly(KEY);
-        assertThat(removed.takeDue(withoutBroker4, 100 + 2 * RemovedReplicas.DELAY_MS))
+        assertThat(removed.takeDue(withoutBroker4, 100 + 2 * RemovedReplicas.DELAY_MS, key -> true))
                 .isEmpty();
     }
 
@@ -37,7 +37,8 @@ class RemovedReplicasTest {
         removed.onRemoved(KEY, 7, 6, 0);
         removed.forget(KEY);
 
-        assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS)).isEmpty();
+        assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS, key -> true))
+                .isEmpty();
     }
 
     @Test
@@ -61,7 +62,8 @@ class RemovedReplicasTest {
                 1,
                 Collections.emptySortedMap());
 
-        assertThat(removed.takeDue(TestCluster.image(6, TestCluster.topic(back)), RemovedReplicas.DELAY_MS))
+        assertThat(removed.takeDue(
+                        TestCluster.image(6, TestCluster.topic(back)), RemovedReplicas.DELAY_MS, key -> true))
                 .isEmpty();
     }
 
@@ -69,14 +71,15 @@ class RemovedReplicasTest {
     void deletesNothingBasedOnAnOlderImage() {
         removed.onRemoved(KEY, 8, 6, 0);
 
-        assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS)).isEmpty();
+        assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS, key -> true))
+                .isEmpty();
     }
 
     @Test
     void deletesNothingBecauseTheTopicIsAbsent() {
         removed.onRemoved(KEY, 7, 6, 0);
 
-        assertThat(removed.takeDue(TestCluster.image(6), RemovedReplicas.DELAY_MS))
+        assertThat(removed.takeDue(TestCluster.image(6), RemovedReplicas.DELAY_MS, key -> true))
                 .isEmpty();
     }
 }

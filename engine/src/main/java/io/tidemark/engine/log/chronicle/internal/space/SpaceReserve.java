@@ -37,10 +37,6 @@ public final class SpaceReserve {
         OUT
     }
 
-    SpaceReserve(Path directory, SpaceSource source) {
-        this(directory, source, Volume.unlimited());
-    }
-
     public SpaceReserve(Path directory, SpaceSource source, Volume volume) {
         this.volume = volume;
         this.file = directory.resolve(".reserve");

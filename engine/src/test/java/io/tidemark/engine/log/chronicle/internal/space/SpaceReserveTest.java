@@ -18,7 +18,7 @@ class SpaceReserveTest {
 
     private final Disk disk = new Disk();
     private Path directory = Path.of("");
-    private SpaceReserve reserve = new SpaceReserve(directory, disk);
+    private SpaceReserve reserve = new SpaceReserve(directory, disk, Volume.unlimited());
     private SpaceSource spare = disk;
 
     /** A disk of so many bytes, all of whose files are in one directory. */
@@ -58,7 +58,7 @@ class SpaceReserveTest {
     }
 
     private void open() {
-        reserve = new SpaceReserve(directory, disk);
+        reserve = new SpaceReserve(directory, disk, Volume.unlimited());
         spare = new SpareSpace(disk, reserve);
     }
 
