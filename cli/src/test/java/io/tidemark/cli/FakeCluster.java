@@ -9,6 +9,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.producer.Producer;
@@ -434,5 +435,10 @@ public final class FakeCluster implements Clients {
 
         @Override
         public void close() {}
+    }
+
+    @Override
+    public GroupConsumer groupConsumer(ClientConfig config) {
+        return GroupConsumer.create(config);
     }
 }

@@ -10,9 +10,7 @@ interface TrustPolicy {
     Authorities servers();
 
     /** Whether this certificate of a server must name the host that was dialed. */
-    default boolean verifiesHost(X509Certificate server) {
-        return true;
-    }
+    boolean verifiesHost(X509Certificate server);
 
     /** A further check of a server whose chain and host name are valid. */
     default void checkServer(X509Certificate certificate) throws CertificateException {}

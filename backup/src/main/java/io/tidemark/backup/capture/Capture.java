@@ -22,7 +22,6 @@ import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
@@ -73,13 +72,7 @@ public final class Capture {
         void store(int timelineId, List<ArrivedBatch> batches);
 
         /** An error if records were lost to the backup. By default, its message goes to one of the two methods below. */
-        default void onFinding(PlanWarning finding) {
-            if (Warnings.isError(finding)) {
-                onGap(finding.getMessage());
-            } else {
-                warn(finding.getMessage());
-            }
-        }
+        void onFinding(PlanWarning finding);
 
         /** Records were lost to the backup. */
         default void onGap(String message) {}

@@ -26,9 +26,7 @@ public interface Clients {
     }
 
     /** A new consumer in a group; the caller closes it. */
-    default GroupConsumer groupConsumer(ClientConfig config) {
-        return GroupConsumer.create(config);
-    }
+    GroupConsumer groupConsumer(ClientConfig config);
 
     /** A new member of a share group; the caller closes it. */
     default ShareConsumer shareConsumer(ClientConfig config) {

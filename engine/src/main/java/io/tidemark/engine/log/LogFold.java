@@ -19,60 +19,41 @@ public interface LogFold {
     void restore(ByteBuffer saved);
 
     /** As {@link #restore(ByteBuffer)}, for a value whose batches all arrived by a time, in epoch milliseconds. */
-    default void restore(ByteBuffer saved, long arrivedByMs) {
-        restore(saved);
-    }
+    void restore(ByteBuffer saved, long arrivedByMs);
 
     /** Takes the next batch that was not imported; the buffer is valid only during the call. */
     void onBatch(ByteBuffer batch);
 
     /** As {@link #onBatch(ByteBuffer)}, with the batch's arrival time in epoch milliseconds. */
-    default void onBatch(ByteBuffer batch, long arrivalMs) {
-        onBatch(batch);
-    }
+    void onBatch(ByteBuffer batch, long arrivalMs);
 
     /** As {@link #onBatch(ByteBuffer)}, with the batch's {@link ArrivalStamp}. The log calls this one. */
-    default void onStamped(ByteBuffer batch, long stamp) {
-        onBatch(batch, ArrivalStamp.timeMs(stamp));
-    }
+    void onStamped(ByteBuffer batch, long stamp);
 
     /** Takes a batch that is {@link ArrivalStamp#IMPORTED}, in place of {@link #onStamped}. */
-    default void onImported(ByteBuffer batch, long stamp) {
-        // The value ignores imports.
-    }
+    void onImported(ByteBuffer batch, long stamp);
 
     /** Whether any batch so far belongs to a transaction. The log then withholds no batch that may still be repaired. */
-    default boolean hasTransactions() {
-        return false;
-    }
+    boolean hasTransactions();
 
     /** Takes the place of lost batches that may have included transaction markers. The offsets are half-open. */
-    default void onLostMarkers(long fromOffset, long toOffset) {
-        // The value ignores transactions.
-    }
+    void onLostMarkers(long fromOffset, long toOffset);
 
     /**
      * The batches whose headers compaction must keep, so that a copy of the log has this value; null if the value says
      * nothing about producers.
      */
-    default @Nullable Predicate<ByteBuffer> neededHeaders() {
-        return null;
-    }
+    @Nullable
+    Predicate<ByteBuffer> neededHeaders();
 
     /** The {@link #neededHeaders} of which each producer needs only its last. */
-    default Predicate<ByteBuffer> replaceableHeaders() {
-        return batch -> false;
-    }
+    Predicate<ByteBuffer> replaceableHeaders();
 
     /** The last offsets of the batches that a producer may still retry, ascending. The log keeps their digests. */
-    default long[] rememberedOffsets() {
-        return new long[0];
-    }
+    long[] rememberedOffsets();
 
     /** The log will never again hold transactional records below the offset, even after a crash. */
-    default void forgetBelow(long offset) {
-        // The value does not grow with the log.
-    }
+    void forgetBelow(long offset);
 
     /** The value as bytes. */
     ByteBuffer save();

@@ -53,9 +53,7 @@ public interface PartitionLog extends Closeable {
     void append(ByteBuffer batch, long previousEndOffset) throws IOException;
 
     /** As {@link #append(ByteBuffer, long)}, and stores an {@link ArrivalStamp} with the batch. */
-    default void append(ByteBuffer batch, long previousEndOffset, long stamp) throws IOException {
-        append(batch, previousEndOffset);
-    }
+    void append(ByteBuffer batch, long previousEndOffset, long stamp) throws IOException;
 
     /** Notes that {@code leaderEpoch} begins at the log end offset. An epoch not above the last one is ignored. */
     void appendEpoch(int leaderEpoch) throws IOException;
@@ -156,19 +154,13 @@ public interface PartitionLog extends Closeable {
      *
      * @param belowOffset the digests of all other batches below it are dropped
      */
-    default void keepDigests(LogFold producers, long belowOffset) throws IOException {
-        // The log keeps no producer state.
-    }
+    void keepDigests(LogFold producers, long belowOffset) throws IOException;
 
     /** The kept digests of the batches whose last offsets lie in a range, encoded. Any thread. */
-    default ByteBuffer digests(long fromOffset, long toOffset) throws IOException {
-        return ByteBuffer.allocate(0);
-    }
+    ByteBuffer digests(long fromOffset, long toOffset) throws IOException;
 
     /** Stores {@link #digests} of the leader's log, whose records this log will never have. Any thread; blocks. */
-    default void addDigests(ByteBuffer digests) throws IOException {
-        // The log keeps no producer state.
-    }
+    void addDigests(ByteBuffer digests) throws IOException;
 
     /**
      * Keeps only the last record of each key, in sealed segments below {@code upperOffset}. Blocks for a long time;
@@ -177,14 +169,10 @@ public interface PartitionLog extends Closeable {
      * @param upperOffset records at or above it are ignored, because uncommitted records must not replace committed
      *     ones
      */
-    default CompactionReport compact(CompactionPolicy policy, long nowMs, long upperOffset) throws IOException {
-        return CompactionReport.nothing(logStartOffset());
-    }
+    CompactionReport compact(CompactionPolicy policy, long nowMs, long upperOffset) throws IOException;
 
     /** End of the compacted part of the log. Records below it may have replaced earlier records of their keys. */
-    default long compactedEndOffset() {
-        return 0;
-    }
+    long compactedEndOffset();
 
     /** Like {@link #compactedEndOffset}, but also counts a pass that is still running or did not finish. */
     default long compactingEndOffset() {
@@ -195,9 +183,7 @@ public interface PartitionLog extends Closeable {
      * Seals the last segment if it has reached its age or size limit or lies entirely below the log start, so that
      * compaction and retention also reach a log without writes. Owner thread.
      */
-    default void rollIfDue() throws IOException {
-        // Segments roll on append only.
-    }
+    void rollIfDue() throws IOException;
 
     /** Sets whether appends are copies from a leader. On a nearly full disk those are refused later than new records. */
     default void setFollower(boolean isFollower) {
@@ -205,9 +191,7 @@ public interface PartitionLog extends Closeable {
     }
 
     /** Changes settings from the next append on. Owner thread. */
-    default void configure(LogConfig config) {
-        // The settings stay as they were when the log was opened.
-    }
+    void configure(LogConfig config);
 
     /**
      * Releases files and memory if the log was not used since the last call; the next use reacquires them. The owner

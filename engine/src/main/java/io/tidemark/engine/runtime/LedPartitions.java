@@ -2,7 +2,6 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.OpenTransaction;
-import io.tidemark.engine.runtime.internal.coordinator.SentMarkers;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;
@@ -23,22 +22,16 @@ public interface LedPartitions {
             Consumer<ErrorCode> done);
 
     /** The same, where records below {@code floorOffset} belong to earlier transactions. */
-    default void writeMarker(
+    void writeMarker(
             PartitionKey key,
             TransactionMarker marker,
             OptionalInt leaderEpoch,
             long floorOffset,
             int timeoutMs,
-            Consumer<ErrorCode> done) {
-        writeMarker(key, marker, leaderEpoch, timeoutMs, done);
-    }
+            Consumer<ErrorCode> done);
 
     /** The same, for a marker as its coordinator has sent it. */
-    default void writeMarker(
-            PartitionKey key, io.tidemark.v1.TransactionMarker sent, int timeoutMs, Consumer<ErrorCode> done) {
-        writeMarker(
-                key, SentMarkers.stored(sent), SentMarkers.leaderEpoch(sent), sent.getFloorOffset(), timeoutMs, done);
-    }
+    void writeMarker(PartitionKey key, io.tidemark.v1.TransactionMarker sent, int timeoutMs, Consumer<ErrorCode> done);
 
     /** The open transactions of each partition. */
     CompletionStage<Map<PartitionKey, List<OpenTransaction>>> open();

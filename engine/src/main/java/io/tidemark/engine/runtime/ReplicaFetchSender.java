@@ -17,9 +17,7 @@ public interface ReplicaFetchSender {
         void send(List<PartitionFetch> fetches);
 
         /** The same for fetches that the leader may park for {@code waits} times as long as usual. */
-        default void send(List<PartitionFetch> fetches, int waits) {
-            send(fetches);
-        }
+        void send(List<PartitionFetch> fetches, int waits);
 
         /** Closes the stream. Later listener calls can be ignored. */
         void close();
@@ -31,9 +29,7 @@ public interface ReplicaFetchSender {
         void onReply(PartitionKey key, FetchReply reply);
 
         /** Runs {@code task}, on any thread, once the partition has consumed the replies delivered so far. */
-        default void afterReplies(PartitionKey key, Runnable task) {
-            task.run();
-        }
+        void afterReplies(PartitionKey key, Runnable task);
 
         /** The stream failed, and its outstanding responses are lost. */
         void onBroken(String reason);

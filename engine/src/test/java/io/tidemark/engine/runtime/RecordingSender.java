@@ -25,6 +25,11 @@ final class RecordingSender implements ReplicaFetchSender {
             public void close() {
                 messages.clear();
             }
+
+            @Override
+            public void send(List<PartitionFetch> fetches, int waits) {
+                send(fetches);
+            }
         };
     }
 

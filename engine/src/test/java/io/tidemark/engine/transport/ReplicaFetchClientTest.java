@@ -75,5 +75,10 @@ class ReplicaFetchClientTest {
         public void onBroken(String reason) {
             isBroken.complete(reason);
         }
+
+        @Override
+        public void afterReplies(PartitionKey key, Runnable task) {
+            task.run();
+        }
     }
 }

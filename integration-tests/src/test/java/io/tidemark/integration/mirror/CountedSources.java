@@ -45,4 +45,9 @@ public final class CountedSources implements SourceProvider {
     public BatchSource openBatches(SourceAddress address, String clusterId) {
         return tidemark.openBatches(address, clusterId);
     }
+
+    @Override
+    public Map<String, String> identify(SourceAddress address, String clusterId) {
+        return Map.of();
+    }
 }

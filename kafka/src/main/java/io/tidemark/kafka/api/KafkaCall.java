@@ -13,9 +13,7 @@ public interface KafkaCall {
     RequestContext context();
 
     /** The name in {@link BrokerListeners} of the address that the client connected to. */
-    default String listener() {
-        return BrokerListeners.KAFKA;
-    }
+    String listener();
 
     /** Whether the client connected to a named listener. */
     default boolean isNamedListener() {

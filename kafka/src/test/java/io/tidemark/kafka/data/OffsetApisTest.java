@@ -14,6 +14,7 @@ import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -57,6 +58,11 @@ class OffsetApisTest {
         @Override
         public <T extends ConnectionState> T connectionState(Class<T> type, Supplier<T> initial) {
             return initial.get();
+        }
+
+        @Override
+        public String listener() {
+            return BrokerListeners.KAFKA;
         }
     }
 

@@ -71,6 +71,11 @@ class KafkaLoginTest {
 
         @Override
         public void onFailure(Peer peer, String user, LoginException failure) {}
+
+        @Override
+        public List<ScramMechanism> newestFirst(String user) {
+            return List.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
+        }
     }
 
     private static ConnectionLimits limitOfOne() {

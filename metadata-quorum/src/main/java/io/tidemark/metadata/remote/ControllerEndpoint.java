@@ -9,7 +9,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.v1.VoterReplication;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** What the gRPC service asks of its quorum node. Thread-safe; no method blocks. */
@@ -44,25 +43,17 @@ public interface ControllerEndpoint {
     QuorumView view();
 
     /** Checks which voters replicate the log; empty unless this node is the active controller. */
-    default CompletionStage<List<VoterReplication>> checkReplication() {
-        return CompletableFuture.completedFuture(List.of());
-    }
+    CompletionStage<List<VoterReplication>> checkReplication();
 
     /** This node's {@code broker.rack}; empty for none. */
-    default String rack() {
-        return "";
-    }
+    String rack();
 
     /** The voters that have long been silent to the given one. Empty if this node does not hear that one. */
-    default List<Integer> unreachableFrom(int nodeId) {
-        return List.of();
-    }
+    List<Integer> unreachableFrom(int nodeId);
 
     /** Whether this node should not be made the controller, because it has or recently had a gray failure. */
-    default boolean declinesLeadership() {
-        return false;
-    }
+    boolean declinesLeadership();
 
     /** Another voter announced its address, which has not been verified yet. */
-    default void onVoterAnnounced(QuorumMember voter) {}
+    void onVoterAnnounced(QuorumMember voter);
 }

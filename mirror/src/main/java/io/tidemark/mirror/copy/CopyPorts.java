@@ -23,9 +23,7 @@ public interface CopyPorts {
     void importBatches(ImportRequest request, Consumer<ImportResponse> done);
 
     /** Reads the committed local batch that holds an offset, and calls back once. By default, no batch is readable. */
-    default void readLocal(CopyTask task, long offset, Consumer<SourceRead> done) {
-        done.accept(new SourceRead.BelowStart(offset + 1));
-    }
+    void readLocal(CopyTask task, long offset, Consumer<SourceRead> done);
 
     /** Submits rows to the metadata quorum and calls back once, whatever the outcome. */
     void store(List<MirrorPartitionRecord> rows, Runnable done);
@@ -35,9 +33,7 @@ public interface CopyPorts {
     MirrorPartitionRecord stored(PartitionKey key);
 
     /** A link's cut in this broker's metadata image: 0 before the first, and -1 if the cluster's feature level has no cuts. */
-    default long cutMs(String link) {
-        return -1;
-    }
+    long cutMs(String link);
 
     /** Runs the task later on the loop's thread, followed by {@link CopyLoop#step}. Thread-safe. */
     void post(Runnable task);

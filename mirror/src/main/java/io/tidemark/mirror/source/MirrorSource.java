@@ -17,9 +17,7 @@ public interface MirrorSource extends AutoCloseable {
     String clusterId();
 
     /** The advertised addresses of its brokers as {@code host:port}, in order. */
-    default List<String> brokers() {
-        return List.of();
-    }
+    List<String> brokers();
 
     /** All readable topics except internal ones, ordered by name. */
     List<SourceTopic> topics();
@@ -42,9 +40,7 @@ public interface MirrorSource extends AutoCloseable {
     }
 
     /** All ACLs. Some may not be valid in this cluster. */
-    default List<Acl> acls() {
-        throw new SourceException("this kind of source has no ACLs", null);
-    }
+    List<Acl> acls();
 
     @Override
     void close();

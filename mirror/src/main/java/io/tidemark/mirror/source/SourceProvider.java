@@ -33,9 +33,7 @@ public interface SourceProvider {
      * @return the ids by {@code host:port}, for the servers that have responded
      * @throws IllegalArgumentException if the address or a setting is invalid
      */
-    default Map<String, String> identify(SourceAddress address, String clusterId) {
-        return Map.of();
-    }
+    Map<String, String> identify(SourceAddress address, String clusterId);
 
     /**
      * The provider for an address.

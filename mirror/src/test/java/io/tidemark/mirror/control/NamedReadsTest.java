@@ -13,6 +13,7 @@ import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.v1.Acl;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -104,5 +105,15 @@ class NamedReadsTest {
 
         @Override
         public void close() {}
+
+        @Override
+        public List<String> brokers() {
+            return List.of();
+        }
+
+        @Override
+        public List<Acl> acls() {
+            throw new SourceException("this kind of source has no ACLs", null);
+        }
     }
 }

@@ -12,6 +12,7 @@ import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
+import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierDeletionFailure;
 import java.nio.file.Path;
 import java.util.List;
@@ -85,6 +86,11 @@ class MeteredStoreTest {
         @Override
         public long uploadBytes() {
             return 0;
+        }
+
+        @Override
+        public List<RemovedTierReplica> removedReplicas() {
+            return List.of();
         }
     }
 }

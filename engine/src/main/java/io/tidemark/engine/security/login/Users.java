@@ -16,9 +16,7 @@ public interface Users {
     ScramVerifier verifier(String user, ScramMechanism mechanism);
 
     /** Every mechanism, starting with the one whose verifier was set last for this user. */
-    default List<ScramMechanism> newestFirst(String user) {
-        return List.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
-    }
+    List<ScramMechanism> newestFirst(String user);
 
     /** Bytes that all nodes share and strangers do not know; never empty. The salts of unknown users derive from them. */
     byte[] decoyKey();

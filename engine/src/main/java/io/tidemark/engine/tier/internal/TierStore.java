@@ -28,9 +28,7 @@ public interface TierStore {
     void delete(String key) throws TierException;
 
     /** Whether the store is known to keep every overwritten object as a version. It sends no request. */
-    default boolean keepsVersions() {
-        return false;
-    }
+    boolean keepsVersions();
 
     /** Reads a whole object; null if there is none. */
     default byte @Nullable [] find(String key) throws TierException {

@@ -75,4 +75,9 @@ final class LoginFixture implements Users, LoginEvents, Clock {
     public long wallMs() {
         return nowMs.get();
     }
+
+    @Override
+    public List<ScramMechanism> newestFirst(String user) {
+        return List.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
+    }
 }

@@ -443,5 +443,10 @@ class TierObjectsTest {
             }
             objects.remove(key);
         }
+
+        @Override
+        public boolean keepsVersions() {
+            return false;
+        }
     }
 }

@@ -23,9 +23,7 @@ public interface InspectedSource {
     default void catchUp() {}
 
     /** The configs that are set on groups, and the groups whose configs the link's user may not read. */
-    default ListGroupConfigsResponse groupConfigs() {
-        return ListGroupConfigsResponse.getDefaultInstance();
-    }
+    ListGroupConfigsResponse groupConfigs();
 
     /** The topics that were created or deleted at or after a time. Kafka keeps no such record. */
     default TopicLifetimes lifetimes(long sinceMs) {

@@ -154,5 +154,10 @@ final class SimFetches implements ReplicaFetchSender {
         public void onBroken(String reason) {
             // A broken stream is irrelevant to a forged fetch.
         }
+
+        @Override
+        public void afterReplies(PartitionKey key, Runnable task) {
+            task.run();
+        }
     }
 }

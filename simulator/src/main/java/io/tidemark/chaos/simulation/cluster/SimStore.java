@@ -170,4 +170,9 @@ public final class SimStore implements TierStore {
             change(key).delete(key);
         }
     }
+
+    @Override
+    public boolean keepsVersions() {
+        return false;
+    }
 }

@@ -27,9 +27,7 @@ public interface TierPort {
     List<TierDeletionFailure> deletionFailures();
 
     /** The first 1,000 reassigned replicas whose logs may have the only copy of uploaded records. */
-    default List<RemovedTierReplica> removedReplicas() {
-        return List.of();
-    }
+    List<RemovedTierReplica> removedReplicas();
 
     /** The bytes of the {@code tier_read} budget that are in use. */
     long readBytes();
