@@ -13,7 +13,7 @@
   <module name="TreeWalker">
     <module name="MethodLength"><property name="max" value="60"/><property name="countEmpty" value="false"/></module>
     <module name="ParameterNumber"><property name="max" value="6"/><property name="tokens" value="METHOD_DEF, CTOR_DEF"/></module>
-    <!-- A released record that gains a component keeps its old constructor, however long that is. -->
+    <!-- A constructor that gives defaults for some components of a record is as long as the rest. -->
     <module name="SuppressionXpathSingleFilter"><property name="checks" value="ParameterNumber"/><property name="query" value="//RECORD_DEF/OBJBLOCK/CTOR_DEF/IDENT"/></module>
     <module name="MissingJavadocType"/>
     <module name="IllegalImport"><property name="illegalPkgs" value="org.mockito, sun"/></module>

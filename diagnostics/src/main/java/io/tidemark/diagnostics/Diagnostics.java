@@ -65,7 +65,12 @@ public final class Diagnostics {
         }
     }
 
-    /** Like {@link #doctor(List)}, with the age above which a backup is not recent. */
+    /**
+     * The current problems, risky settings, and the failures that the quorum and each topic tolerate.
+     *
+     * @param topics the topics to check; all if empty
+     * @param backupMaxAge the age above which a backup is not recent
+     */
     public List<Finding> doctor(List<String> topics, Duration backupMaxAge) {
         return report(topics, backupMaxAge).findings();
     }

@@ -52,7 +52,7 @@ class NodeExampleTest {
         LocalCluster cluster = LocalCluster.create(
                 directory.resolve("cluster"),
                 PortPlan.anyFree(3),
-                new Home(Distribution.built().home(), null),
+                new Home(Distribution.built().home()),
                 new NetworkClients(),
                 NodeLife.ATTACHED);
         try {

@@ -49,7 +49,7 @@ class OperatorCommandsTest {
         cluster = LocalCluster.create(
                 directory.resolve("cluster"),
                 PortPlan.anyFree(3),
-                new Home(Distribution.built().home(), null),
+                new Home(Distribution.built().home()),
                 new NetworkClients(),
                 NodeLife.ATTACHED);
         cluster.startAll();

@@ -29,7 +29,7 @@ final class NewCluster implements AutoCloseable {
         cluster = LocalCluster.create(
                 directory.resolve("cluster"),
                 PortPlan.anyFree(nodes),
-                new Home(Path.of(System.getProperty("tidemark.home")), null),
+                new Home(Path.of(System.getProperty("tidemark.home"))),
                 new NetworkClients(),
                 NodeLife.ATTACHED);
         try {

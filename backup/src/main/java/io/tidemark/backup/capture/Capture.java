@@ -71,13 +71,8 @@ public final class Capture {
         /** Consecutive batches that must be in a pack of the next commit. */
         void store(int timelineId, List<ArrivedBatch> batches);
 
-        /** An error if records were lost to the backup. By default, its message goes to one of the two methods below. */
+        /** An error if records were lost to the backup. */
         void onFinding(PlanWarning finding);
-
-        /** Records were lost to the backup. */
-        default void onGap(String message) {}
-
-        default void warn(String message) {}
     }
 
     public Capture(RepositoryState state, Predicate<String> filter, Output output) {

@@ -190,7 +190,13 @@ public final class Repository {
         return logStarts(timeline -> timeMs);
     }
 
-    /** Also leaves out what a snapshot covers. The log start of such a timeline is then the end of its part. */
+    /**
+     * Reads only the index entries of some timelines, without what a snapshot covers. The log start of such a timeline is then the
+     * end of its part.
+     *
+     * @param startMs records that the cluster had deleted by this time are not needed
+     * @param untilMs nor are those that arrived after this time, which is not before {@code startMs}
+     */
     public Selection select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
         return new Selection(this, timelineIds, startMs, untilMs, groups);
     }
@@ -216,7 +222,7 @@ public final class Repository {
         chunks.forEach(chunk -> action.accept(chunk, decode(pack, chunk, stored, chunk.position() - first.position())));
     }
 
-    /** Like {@link #listPresentPacks}, but lists a directory of packs only when the test first needs it. Not thread-safe. */
+    /** A test for whether a pack is in the store. It lists a directory of packs when it first needs it. Not thread-safe. */
     public Predicate<Pack> listPresentPacksOnDemand() {
         ObjectSet present = new ObjectSet();
         Set<String> listed = new HashSet<>();

@@ -58,11 +58,6 @@ final class RepositoryContents implements BackupContents {
     }
 
     @Override
-    public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
-        return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
-    }
-
-    @Override
     public BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
         Selection selected = repository.select(timelineIds, startMs, untilMs, groups);
         lastSelected = new RepositoryContents(repository, catalog, selected.listPresentPacks(), selected);

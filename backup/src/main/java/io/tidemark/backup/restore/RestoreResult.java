@@ -26,17 +26,7 @@ public record RestoreResult(RestorePlan plan, SortedMap<String, List<Partition>>
             long records,
             long bytes,
             String sha256,
-            long discardedFromOffset) {
-        /**
-         * A log in which no transaction was open at the restored time.
-         *
-         * @deprecated use the canonical constructor
-         */
-        @Deprecated(since = "0.5.0")
-        public Partition(int partition, long startOffset, long endOffset, long records, long bytes, String sha256) {
-            this(partition, startOffset, endOffset, records, bytes, sha256, endOffset);
-        }
-    }
+            long discardedFromOffset) {}
 
     /** Records in all partitions, including those that an interrupted attempt had imported. */
     public long records() {

@@ -82,7 +82,7 @@ final class SupervisedNode {
 
     /** The command line of a node. It has the small memory profile unless {@code jvmOptions} names an options file. */
     static List<String> command(Path home, Path configFile, List<String> jvmOptions) {
-        JavaCommandLine java = NodeLaunch.jvm(new Home(home, null));
+        JavaCommandLine java = NodeLaunch.jvm(new Home(home));
         if (jvmOptions.stream().noneMatch(option -> option.startsWith("@"))) {
             java.options("jvm-small.options");
         }

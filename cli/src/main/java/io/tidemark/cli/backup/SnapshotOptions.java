@@ -22,12 +22,7 @@ public final class SnapshotOptions {
     @Mixin
     private AsOfOption asOf = new AsOfOption();
 
-    /** Opens the store. The caller closes it. */
-    public ObjectStore openStore() {
-        return asOf.apply(repository.openStore());
-    }
-
-    /** Like {@link #openStore()}, and warns while the store keeps failing. */
+    /** Opens the store, and warns while it keeps failing. The caller closes it. */
     public ObjectStore openStore(Terminal terminal) {
         return asOf.apply(repository.openStore(terminal));
     }

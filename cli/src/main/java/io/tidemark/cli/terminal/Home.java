@@ -11,6 +11,11 @@ public final class Home {
     private final Path directory;
     private final @Nullable Path archives;
 
+    /** A home at a known place, without class archives. */
+    public Home(Path directory) {
+        this(directory, null);
+    }
+
     private Home(Path directory, @Nullable Path archives) {
         this.directory = directory;
         this.archives = archives;

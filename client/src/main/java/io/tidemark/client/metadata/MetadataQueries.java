@@ -40,14 +40,6 @@ final class MetadataQueries {
     private int cursor;
     private long rounds;
 
-    MetadataQueries(
-            Connections connections,
-            ObjLongConsumer<DescribeTopicsResponse> onTopics,
-            BiPredicate<NodeAddress, DescribeClusterResponse> onCluster,
-            BiConsumer<NodeAddress, CallFault> onFailure) {
-        this(connections, onTopics, onCluster, onFailure, other -> {});
-    }
-
     /** {@code onOtherTopics} gets the responses of other clusters. */
     MetadataQueries(
             Connections connections,

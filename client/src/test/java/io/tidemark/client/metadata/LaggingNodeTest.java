@@ -148,7 +148,8 @@ class LaggingNodeTest {
                         connections,
                         (response, unused) -> received.complete(response),
                         (node, response) -> true,
-                        (node, fault) -> received.completeExceptionally(new AssertionError(fault.message())))
+                        (node, fault) -> received.completeExceptionally(new AssertionError(fault.message())),
+                        other -> {})
                 .ask(metadata.nodes(), Set.of("orders"));
         return received.join();
     }

@@ -84,10 +84,6 @@ public final class BrokerOutage {
         return (leader, endpoint, listener) -> {
             ReplicaFetchSender.Stream stream = silent ? null : sender.open(leader, endpoint, listener);
             return new ReplicaFetchSender.Stream() {
-                @Override
-                public void send(List<PartitionFetch> fetches) {
-                    send(fetches, 1);
-                }
 
                 @Override
                 public void send(List<PartitionFetch> fetches, int waits) {

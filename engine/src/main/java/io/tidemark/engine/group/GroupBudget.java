@@ -35,7 +35,8 @@ public final class GroupBudget {
     }
 
     /**
-     * Also shares memory with the node's other budgets.
+     * Allows {@code limitBytes} for groups and offsets, and half as much for members, shared by up to so many coordinators. The
+     * groups of each user stay within a share. A group counts for the first user that changes it.
      *
      * @param claims given a limit, returns the function from its usage to the part of it that is available now
      */

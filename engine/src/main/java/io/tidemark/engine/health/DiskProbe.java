@@ -31,7 +31,7 @@ public final class DiskProbe {
         this.thread = Executors.newSingleThreadExecutor(threads);
     }
 
-    /** As {@link #start()}, after another check that may block on the disk. */
+    /** Starts one write, after another check that may block on the disk. The caller starts the next only after this one is done. */
     public synchronized Future<?> start(Runnable check) {
         if (thread.isShutdown()) {
             return CompletableFuture.completedFuture(null);

@@ -44,7 +44,14 @@ public final class HealthChecks {
     private volatile HealthReport report = HealthReport.NONE;
     private volatile boolean isDiskFull;
 
-    /** Also reports the broker as slow while its network threads lag, so that its peers' probes do not count against it. */
+    /**
+     * Creates the checks of one broker. They report it as slow while its network threads lag, so that its peers' probes do not count
+     * against it.
+     *
+     * @param timeoutMs the wait after which a check fails; 0 disables all checks
+     * @param workers the workers that requests wait for
+     * @param diskProbe starts a write and an fsync in the data directory without blocking
+     */
     public HealthChecks(
             int brokerId,
             long timeoutMs,

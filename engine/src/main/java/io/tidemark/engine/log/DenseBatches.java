@@ -24,21 +24,21 @@ public final class DenseBatches {
     private long seenStamp = ArrivalStamp.NONE;
     private long expiredStamp = ArrivalStamp.NONE;
 
-    /** Keeps arrival stamps. A placeholder gets the stamp of the last batch that it replaces. */
+    /** The output begins at {@code startOffset}. A placeholder gets the arrival stamp of the last batch that it replaces. */
     public DenseBatches(StampedSink sink, long startOffset) {
         this.sink = sink;
         this.emittedEndOffset = startOffset;
         this.seenEndOffset = startOffset;
     }
 
-    /** A {@link Sink} that also takes each batch's {@link ArrivalStamp}. */
+    /** Takes the batches that follow each other without a gap, each with its {@link ArrivalStamp}. */
     @FunctionalInterface
     public interface StampedSink {
         /** The next batch. */
         void add(ByteBuffer batch, long stamp) throws IOException;
     }
 
-    /** As {@link #keep(ByteBuffer)}, with the batch's stamp. */
+    /** A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it. */
     public void keep(ByteBuffer batch, long stamp) throws IOException {
         if (CompactedBatches.isPlaceholder(batch)
                 && CompactedBatches.hasExpiredTombstones(batch)
@@ -66,7 +66,7 @@ public final class DenseBatches {
         seenEndOffset = emittedEndOffset;
     }
 
-    /** As {@link #drop(ByteBuffer)}, with the batch's stamp. */
+    /** A batch of which nothing is left. */
     public void drop(ByteBuffer batch, long stamp) throws IOException {
         if (opensEpoch(batch, stamp)) {
             ByteBuffer header = BatchSubset.of(batch, List.of(), -1);

@@ -15,7 +15,12 @@ public final class HeapSlice implements LogSlice {
     private final long endOffset;
     private volatile boolean closed;
 
-    /** As the other constructor, with stamps. */
+    /**
+     * Wraps ordered batches with their stamps, each between the position and limit of its buffer.
+     *
+     * @param sizeBytes the sum of their bytes
+     * @param endOffset offset after the last record; the requested offset when there is none
+     */
     public HeapSlice(int sizeBytes, long endOffset, List<StampedBatch> batches) {
         this.batches = batches;
         this.sizeBytes = sizeBytes;

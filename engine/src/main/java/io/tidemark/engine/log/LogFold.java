@@ -21,13 +21,7 @@ public interface LogFold {
     /** As {@link #restore(ByteBuffer)}, for a value whose batches all arrived by a time, in epoch milliseconds. */
     void restore(ByteBuffer saved, long arrivedByMs);
 
-    /** Takes the next batch that was not imported; the buffer is valid only during the call. */
-    void onBatch(ByteBuffer batch);
-
-    /** As {@link #onBatch(ByteBuffer)}, with the batch's arrival time in epoch milliseconds. */
-    void onBatch(ByteBuffer batch, long arrivalMs);
-
-    /** As {@link #onBatch(ByteBuffer)}, with the batch's {@link ArrivalStamp}. The log calls this one. */
+    /** Takes the next batch that was not imported, with its {@link ArrivalStamp}. The buffer is valid only during the call. */
     void onStamped(ByteBuffer batch, long stamp);
 
     /** Takes a batch that is {@link ArrivalStamp#IMPORTED}, in place of {@link #onStamped}. */

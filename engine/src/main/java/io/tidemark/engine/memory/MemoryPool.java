@@ -42,6 +42,11 @@ public final class MemoryPool {
 
     private record Wait(long bytes, Runnable granted) {}
 
+    /** A pool of which one owner may hold one of {@code shares} equal parts. */
+    public MemoryPool(String name, long capacityBytes, int shares) {
+        this(name, new Account(capacityBytes), shares);
+    }
+
     MemoryPool(String name, Account account, int shares) {
         this.name = name;
         this.account = account;

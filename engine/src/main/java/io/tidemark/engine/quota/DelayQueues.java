@@ -28,7 +28,7 @@ public final class DelayQueues<T> {
     }
 
     /**
-     * Also shares memory with the node's other budgets.
+     * Limits the memory that waiting work keeps alive, and shares it with the node's other budgets.
      *
      * @param claims given a limit, returns the function from its usage to the part of it that is available now
      */

@@ -79,7 +79,7 @@ public final class PartitionReplica {
         });
     }
 
-    /** The same, where records below {@code floorOffset} belong to earlier transactions. */
+    /** The response to {@link Effect.RequestGrant}. Records below {@code floorOffset} belong to earlier transactions. */
     public void onGrant(Effect.RequestGrant request, long number, long floorOffset, long nowMs, Effects out) {
         if (leader != null) {
             LeaderTransactions transactions = leader.transactions();

@@ -199,7 +199,11 @@ public final class ProducerStates {
         }
     }
 
-    /** As {@link #replay(ByteBuffer)}, with the batch's arrival time in epoch milliseconds; negative if unknown. */
+    /**
+     * Takes a batch that is in the log; no validation. Batches without a producer id are ignored.
+     *
+     * @param arrivalMs epoch milliseconds; negative if unknown
+     */
     public void replay(ByteBuffer batch, long arrivalMs) {
         append(batch, ProducerWindow.NOT_TIMED, arrivalMs);
     }

@@ -43,7 +43,14 @@ public final class FetchRequests {
         void close();
     }
 
-    /** As {@link #watch(RequestContext, FetchPartition, String, Runnable)}, which is read committed, with any isolation. */
+    /**
+     * Waits, without reading, until a fetch of the partition may have a different result: a record is committed at the fetch
+     * offset, the log start moves, or the fetch would fail. It can also end without a change. The caller accounts for its memory.
+     *
+     * @param rack as in a fetch
+     * @param ended runs at most once, on any thread and possibly before this returns; it must not block or throw
+     * @return null if the partition cannot be watched now
+     */
     public @Nullable Fetch watch(
             RequestContext context, FetchPartition wanted, String rack, Isolation isolation, Runnable ended) {
         FetchRequest options = FetchRequest.newBuilder().setIsolation(isolation).build();

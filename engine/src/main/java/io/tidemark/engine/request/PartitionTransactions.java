@@ -47,7 +47,6 @@ public final class PartitionTransactions implements LedPartitions {
      * @param answer called once on the partition's shard: with {@code ERROR_CODE_UNSPECIFIED} when the marker is committed, or
      *     with an error after which the marker has to be sent again, to the current leader
      */
-    @Override
     public void writeMarker(
             PartitionKey key,
             TransactionMarker marker,
@@ -57,7 +56,6 @@ public final class PartitionTransactions implements LedPartitions {
         writeMarker(key, marker, leaderEpoch, 0, timeoutMs, answer);
     }
 
-    @Override
     public void writeMarker(
             PartitionKey key,
             TransactionMarker marker,

@@ -109,7 +109,6 @@ public final class ProducerFold implements LogFold {
         states = new ProducerStates();
     }
 
-    @Override
     public void onBatch(ByteBuffer batch) {
         onBatch(batch, UNKNOWN_TIME);
     }
@@ -117,7 +116,6 @@ public final class ProducerFold implements LogFold {
     /**
      * Expires as the leader did when the batch arrived, so a replay never holds more producers than the leader held.
      */
-    @Override
     public void onBatch(ByteBuffer batch, long arrivalMs) {
         if (arrivalMs >= 0) {
             states.expireArrivedBy(Math.min(arrivalMs, wallMs) - expiryMs);

@@ -13,10 +13,11 @@ public interface ReplicaFetchSender {
 
     /** A stream to one leader; used by one thread at a time. */
     interface Stream {
-        /** Sends fetches in one message. A fetch of a partition replaces the one before it. */
-        void send(List<PartitionFetch> fetches);
 
-        /** The same for fetches that the leader may park for {@code waits} times as long as usual. */
+        /**
+         * Sends fetches in one message. A fetch of a partition replaces the one before it. The leader may park them for
+         * {@code waits} times as long as usual.
+         */
         void send(List<PartitionFetch> fetches, int waits);
 
         /** Closes the stream. Later listener calls can be ignored. */

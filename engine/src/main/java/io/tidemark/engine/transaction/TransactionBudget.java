@@ -34,7 +34,7 @@ public final class TransactionBudget {
     private final Account all;
 
     /**
-     * Also shares memory with the node's other budgets.
+     * Ids may fill {@code limitBytes}. Participants may take half as much again, so that known ids keep working.
      *
      * @param claims given a limit, returns the function from its usage to the part of it that is available now
      */

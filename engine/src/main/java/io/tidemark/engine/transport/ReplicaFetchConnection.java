@@ -77,11 +77,6 @@ final class ReplicaFetchConnection
     }
 
     @Override
-    public void send(List<PartitionFetch> fetches) {
-        send(fetches, 1);
-    }
-
-    @Override
     public void send(List<PartitionFetch> fetches, int waits) {
         ReplicaFetchRequest.Builder request = ReplicaFetchRequest.newBuilder()
                 .setReplicaId(identity.brokerId())

@@ -34,7 +34,6 @@ public final class BatchCount implements LogFold {
         offsets = saved.getLong(saved.position() + Long.BYTES);
     }
 
-    @Override
     public void onBatch(ByteBuffer batch) {
         batches++;
         replayed++;
@@ -67,7 +66,6 @@ public final class BatchCount implements LogFold {
         onBatch(batch, ArrivalStamp.timeMs(stamp));
     }
 
-    @Override
     public void onBatch(ByteBuffer batch, long arrivalMs) {
         onBatch(batch);
     }

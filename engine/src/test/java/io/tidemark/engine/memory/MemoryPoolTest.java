@@ -3,7 +3,6 @@ package io.tidemark.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class MemoryPoolTest {
-    private final MemoryPool pool = new MemoryPool("test", new Account(100), 2);
+    private final MemoryPool pool = new MemoryPool("test", 100, 2);
     private final List<String> granted = new ArrayList<>();
 
     private MemoryPool.Lease await(String owner, long bytes) {
@@ -23,7 +22,7 @@ class MemoryPoolTest {
 
     @Test
     void aUserWithManyConnectionsYieldsToAnotherUntilBothHoldTheSame() {
-        MemoryPool shared = new MemoryPool("produce", new Account(10_000), 2);
+        MemoryPool shared = new MemoryPool("produce", 10_000, 2);
         List<MemoryPool.Lease> greedy = fill(shared, "greedy");
         assertThat(greedy).hasSize(86);
 
@@ -40,7 +39,7 @@ class MemoryPoolTest {
 
     @Test
     void theUserThatHoldsTheLeastIsServedFirstHoweverManyConnectionsOthersHave() {
-        MemoryPool shared = new MemoryPool("fetch", new Account(1_000), 2);
+        MemoryPool shared = new MemoryPool("fetch", 1_000, 2);
         List<String> granted = new ArrayList<>();
         List<MemoryPool.Lease> greedy = IntStream.range(0, 50)
                 .mapToObj(connection -> shared.lease("greedy" + connection, "greedy"))
@@ -118,7 +117,7 @@ class MemoryPoolTest {
 
     @Test
     void aUserThatFillsThePoolAndStallsLeavesOthersAQuarter() {
-        MemoryPool shared = new MemoryPool("receive", new Account(1_000), 2);
+        MemoryPool shared = new MemoryPool("receive", 1_000, 2);
         List<String> served = new ArrayList<>();
         MemoryPool.Lease stalled = shared.lease("first");
         assertThat(stalled.tryHold(2_000)).isTrue();
@@ -135,7 +134,7 @@ class MemoryPoolTest {
 
     @Test
     void aUserBeyondALowerLimitDoesNotKeepOthersFromIt() {
-        MemoryPool shared = new MemoryPool("open", new Account(10_000), 2);
+        MemoryPool shared = new MemoryPool("open", 10_000, 2);
         fill(shared, "greedy");
         assertThat(shared.lease("one", "tenant").tryHold(100)).isTrue();
 

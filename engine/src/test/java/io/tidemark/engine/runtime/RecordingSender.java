@@ -17,18 +17,13 @@ final class RecordingSender implements ReplicaFetchSender {
         listeners.add(listener);
         return new Stream() {
             @Override
-            public void send(List<PartitionFetch> fetches) {
+            public void send(List<PartitionFetch> fetches, int waits) {
                 messages.add(fetches);
             }
 
             @Override
             public void close() {
                 messages.clear();
-            }
-
-            @Override
-            public void send(List<PartitionFetch> fetches, int waits) {
-                send(fetches);
             }
         };
     }

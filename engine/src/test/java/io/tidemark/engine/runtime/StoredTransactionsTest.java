@@ -368,7 +368,6 @@ class StoredTransactionsTest {
         LogFaults faults = new LogFaults(new PartitionKey(new UUID(1, 1), 0), source, shard);
         CommittedReader reader = new CommittedReader();
         long end = history.size();
-
         var fetch = new Effect.ServeFetch(1, 0, maxBytes, stableOffset(), 0, end, 0, end, 0, 0, false, end);
         new HostReads(source, new TruncationCounter(), faults, shard, logThread::add, this::fold)
                 .serve(fetch, reader, states.markers(), ReaderCut.NONE);

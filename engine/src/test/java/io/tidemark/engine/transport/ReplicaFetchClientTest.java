@@ -48,7 +48,7 @@ class ReplicaFetchClientTest {
         ReplicaFetchSender.Stream stream = open(0, broken);
         client.close();
 
-        assertThatCode(() -> stream.send(FETCHES)).doesNotThrowAnyException();
+        assertThatCode(() -> stream.send(FETCHES, 1)).doesNotThrowAnyException();
         broken.join();
     }
 
@@ -57,7 +57,7 @@ class ReplicaFetchClientTest {
         ReplicaFetchSender.Stream stream = open(0, broken);
         open(1, new CompletableFuture<>());
 
-        assertThatCode(() -> stream.send(FETCHES)).doesNotThrowAnyException();
+        assertThatCode(() -> stream.send(FETCHES, 1)).doesNotThrowAnyException();
         broken.join();
     }
 

@@ -10,7 +10,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -30,7 +29,7 @@ class ReplicaFetchConnectionTest {
 
     @Test
     void readsNoFurtherMessageWhileTheShardsAreBehindByTheBudget() {
-        MemoryPool pool = new MemoryPool("test", new Account(5_000), 2);
+        MemoryPool pool = new MemoryPool("test", 5_000, 2);
         ReplicaFetchConnection connection = new ReplicaFetchConnection(
                 new BrokerIdentity(1),
                 new ReplicaFetchClient.FetchSettings(100, 1_000, 10_000),
@@ -55,7 +54,7 @@ class ReplicaFetchConnectionTest {
 
     @Test
     void keepsItsBudgetUntilEveryPartitionHasConsumedItsBatches() {
-        MemoryPool pool = new MemoryPool("test", new Account(1 << 20), 2);
+        MemoryPool pool = new MemoryPool("test", 1 << 20, 2);
         ReplicaFetchConnection connection = new ReplicaFetchConnection(
                 new BrokerIdentity(1),
                 new ReplicaFetchClient.FetchSettings(100, 1_000, 10_000),

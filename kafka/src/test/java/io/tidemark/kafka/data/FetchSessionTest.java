@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.kafka.api.StoredBatches;
 import io.tidemark.metadata.image.ClusterImage;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.junit.jupiter.api.Test;
 
 class FetchSessionTest {
-    private final MemoryPool pool = new MemoryPool("open", new Account(2 << 20), 2);
+    private final MemoryPool pool = new MemoryPool("open", 2 << 20, 2);
     private final Map<Integer, Runnable> watches = new HashMap<>();
 
     private FetchSession session(String owner) {

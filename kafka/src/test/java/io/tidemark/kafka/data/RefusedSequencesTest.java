@@ -4,7 +4,6 @@ package io.tidemark.kafka.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.kafka.data.RefusedSequences.Sequence;
 import io.tidemark.v1.ErrorCode;
 import java.util.UUID;
@@ -22,8 +21,8 @@ class RefusedSequencesTest {
 
     private long nowMs;
     private @Nullable UUID topicId = new UUID(0, 1);
-    private final RefusedSequences refused = new RefusedSequences(
-            new MemoryPool("open", new Account(1 << 24), 1).lease("peer"), () -> nowMs, name -> topicId);
+    private final RefusedSequences refused =
+            new RefusedSequences(new MemoryPool("open", 1 << 24, 1).lease("peer"), () -> nowMs, name -> topicId);
 
     @ParameterizedTest
     @EnumSource(names = {"ERROR_CODE_DISK_FULL", "ERROR_CODE_OVERLOADED", "ERROR_CODE_NOT_ENOUGH_REPLICAS"})

@@ -55,7 +55,10 @@ public final class RemoteMetadataClient implements MetadataClient {
         heartbeats = new HeartbeatStream(clusterId, channels, locator, loop, follower);
     }
 
-    /** Like {@link #connect(String, List)}, with the node's transport security. */
+    /**
+     * Starts to follow a cluster's metadata. Returns at once; the image comes when a node is reached. It needs the gRPC address of at
+     * least one quorum node, and refuses the nodes of another cluster.
+     */
     public static RemoteMetadataClient connect(
             String clusterId, List<Endpoint> quorumGrpcEndpoints, NodeDialer dialer) {
         RemoteMetadataClient client = new RemoteMetadataClient(clusterId, quorumGrpcEndpoints, dialer);

@@ -22,7 +22,7 @@ public interface CopyPorts {
     /** Imports into a local partition and calls back once. */
     void importBatches(ImportRequest request, Consumer<ImportResponse> done);
 
-    /** Reads the committed local batch that holds an offset, and calls back once. By default, no batch is readable. */
+    /** Reads the committed local batch that holds an offset, and calls back once. */
     void readLocal(CopyTask task, long offset, Consumer<SourceRead> done);
 
     /** Submits rows to the metadata quorum and calls back once, whatever the outcome. */

@@ -41,7 +41,7 @@ public final class BrokerPorts implements CopyPorts {
     private static final long STORE_TIMEOUT_MS = 3_000;
 
     private final ImportRequests imports;
-    private final @Nullable FetchRequests fetches;
+    private final FetchRequests fetches;
     private final MetadataClient metadata;
     private final Function<LinkPlan.Source, BatchSource> sources;
     private final Executor loop;
@@ -50,7 +50,7 @@ public final class BrokerPorts implements CopyPorts {
     /** Ports that can also read the local logs, which a new leader needs in order to compare them with the source. */
     public BrokerPorts(
             ImportRequests imports,
-            @Nullable FetchRequests fetches,
+            FetchRequests fetches,
             MetadataClient metadata,
             Function<LinkPlan.Source, BatchSource> sources,
             Executor loop,
@@ -80,10 +80,6 @@ public final class BrokerPorts implements CopyPorts {
 
     @Override
     public void readLocal(CopyTask task, long offset, Consumer<SourceRead> done) {
-        if (fetches == null) {
-            CopyPorts.super.readLocal(task, offset, done);
-            return;
-        }
         SourcePartition local = new SourcePartition(
                 task.topic(), task.key().topicId(), task.key().partition());
         SourceFetch fetch = new SourceFetch(0, List.of(new SourceFetch.Position(local, offset, -1)), 1, 1, 0, 0);

@@ -45,7 +45,12 @@ public final class GroupSync {
         }
     }
 
-    /** As above. With {@code isAfterCut}, the link results from a failback after a failover that may have dropped transactions. */
+    /**
+     * Prepares the decisions of one synchronization.
+     *
+     * @param refreshBeforeMs offsets committed before this time are committed again, so that they do not expire
+     * @param isAfterCut whether the link results from a failback after a failover that may have dropped transactions
+     */
     public GroupSync(
             List<TopicSync.Pair> topics,
             List<MirrorPartitionStatus> partitions,

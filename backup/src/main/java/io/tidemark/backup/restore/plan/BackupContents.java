@@ -26,21 +26,13 @@ public interface BackupContents {
 
     /**
      * Contents that may have only what a restore of these timelines needs: the log starts at {@code startMs}, and the chunks
-     * from there to the first that ends after {@code untilMs}.
+     * from there to the first that ends after {@code untilMs}. They may also leave out what a snapshot covers. The log start of
+     * such a timeline is then the end of its part.
      */
-    default BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs) {
-        return this;
-    }
-
-    /** Also may leave out what a snapshot covers. The log start of such a timeline is then the end of its part. */
-    default BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
-        return select(timelineIds, startMs, untilMs);
-    }
+    BackupContents select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups);
 
     /** A snapshot of the group offsets that has no record from after a time; it may be empty. */
-    default GroupSnapshot groupsAt(long timeMs) {
-        return GroupSnapshot.EMPTY;
-    }
+    GroupSnapshot groupsAt(long timeMs);
 
     /** Whether the store had the pack when this was first asked. */
     boolean isPresent(Pack pack);

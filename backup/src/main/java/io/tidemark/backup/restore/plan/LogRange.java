@@ -26,17 +26,6 @@ public record LogRange(
         long bytes,
         long untilMs) {
 
-    /**
-     * Without a limit on the times of arrival and commit.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public LogRange(
-            int timelineId, long startOffset, long endOffset, long maxTimestampMs, long missingChunks, long bytes) {
-        this(timelineId, startOffset, endOffset, maxTimestampMs, missingChunks, bytes, Long.MAX_VALUE);
-    }
-
     /** As {@link #select(ByteBuffer)}, if the batch had taken effect by the restored time. It loses its commit time. */
     public @Nullable ByteBuffer select(ArrivedBatch arrived) {
         ByteBuffer selected = effectiveMs(arrived) > untilMs ? null : select(arrived.batch());

@@ -2,6 +2,7 @@
 package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
@@ -111,7 +112,8 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
                         .map(Timeline::id)
                         .collect(Collectors.toSet()),
                 periods.values().stream().mapToLong(Window::firstMs).min().orElseThrow() - 1,
-                periods.values().stream().mapToLong(Window::lastMs).max().orElseThrow());
+                periods.values().stream().mapToLong(Window::lastMs).max().orElseThrow(),
+                GroupSnapshot.EMPTY);
         selected.read(
                 selected.packs(),
                 chunk -> backup.catalog()

@@ -7,11 +7,9 @@ import io.tidemark.text.internal.WarningCode;
 import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.ShareState;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.stream.Stream;
 
 /**
  * What a restore would do.
@@ -61,78 +59,6 @@ public record RestorePlan(
                 groupConfigs,
                 Warnings.sorted(findings),
                 List.copyOf(refusals));
-    }
-
-    /**
-     * A plan without codes.
-     *
-     * @deprecated pass the findings
-     */
-    @Deprecated(since = "0.5.0")
-    public RestorePlan(
-            long timeMs,
-            List<TopicPlan> topics,
-            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
-            List<String> problems,
-            List<String> warnings,
-            List<String> omissions,
-            SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
-            SortedMap<String, Map<String, String>> groupConfigs) {
-        this(
-                timeMs,
-                topics,
-                groups,
-                problems,
-                warnings,
-                omissions,
-                shareStates,
-                groupConfigs,
-                Stream.concat(omissions.stream(), warnings.stream())
-                        .distinct()
-                        .map(text -> Warnings.errorIf(omissions.contains(text), WarningCode.UNCLASSIFIED.of(text)))
-                        .toList(),
-                problems.stream()
-                        .map(text -> Warnings.errorIf(true, WarningCode.UNCLASSIFIED.of(text)))
-                        .toList());
-    }
-
-    /**
-     * A plan without share groups and group configs.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public RestorePlan(
-            long timeMs,
-            List<TopicPlan> topics,
-            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
-            List<String> problems,
-            List<String> warnings,
-            List<String> omissions) {
-        this(
-                timeMs,
-                topics,
-                groups,
-                problems,
-                warnings,
-                omissions,
-                Collections.emptySortedMap(),
-                Collections.emptySortedMap());
-    }
-
-    /**
-     * A plan that leaves nothing out.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public RestorePlan(
-            long timeMs,
-            List<TopicPlan> topics,
-            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
-            List<String> problems,
-            List<String> warnings) {
-        this(timeMs, topics, groups, problems, warnings, List.of());
     }
 
     /** The topics that are not restored yet. */

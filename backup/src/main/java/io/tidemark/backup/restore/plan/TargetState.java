@@ -26,31 +26,4 @@ public record TargetState(
         Set<String> activeGroups,
         int rackCount,
         boolean hasTier,
-        boolean hasOffsetGaps) {
-    /**
-     * A cluster without offset gaps.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public TargetState(
-            int brokerCount,
-            OptionalLong usableBytes,
-            Map<String, String> defaults,
-            List<TopicDescription> topics,
-            Set<String> activeGroups,
-            int rackCount,
-            boolean hasTier) {
-        this(brokerCount, usableBytes, defaults, topics, activeGroups, rackCount, hasTier, false);
-    }
-
-    /** A cluster without racks and without tiered storage. */
-    public TargetState(
-            int brokerCount,
-            OptionalLong usableBytes,
-            Map<String, String> defaults,
-            List<TopicDescription> topics,
-            Set<String> activeGroups) {
-        this(brokerCount, usableBytes, defaults, topics, activeGroups, 1, false);
-    }
-}
+        boolean hasOffsetGaps) {}

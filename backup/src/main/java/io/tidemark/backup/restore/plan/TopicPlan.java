@@ -38,22 +38,6 @@ public record TopicPlan(
         this(sourceId, sourceName, destination, replicationFactor, configs, partitions, readOnly, List.of(), 0);
     }
 
-    /**
-     * A writable topic.
-     *
-     * @deprecated use the canonical constructor
-     */
-    @Deprecated(since = "0.5.0")
-    public TopicPlan(
-            UUID sourceId,
-            String sourceName,
-            Destination destination,
-            int replicationFactor,
-            Map<String, String> configs,
-            List<LogRange> partitions) {
-        this(sourceId, sourceName, destination, replicationFactor, configs, partitions, false);
-    }
-
     /** The approximate size of one replica. */
     public long bytes() {
         return partitions.stream().mapToLong(LogRange::bytes).sum();

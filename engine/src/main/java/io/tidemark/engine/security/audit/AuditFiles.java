@@ -66,7 +66,7 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
      */
     public record Settings(Path directory, long fileBytes, int fileCount) {}
 
-    /** Also records the users whose events are dropped at their share. */
+    /** Creates the files, so that an unusable directory fails the node's start. Records the users whose events are dropped at their share. */
     public AuditFiles(
             Settings settings, int nodeId, Clock clock, Counter denialCount, Counter dropCount, ShareRefusals refusals)
             throws IOException {

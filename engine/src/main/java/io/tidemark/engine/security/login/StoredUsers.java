@@ -30,7 +30,8 @@ public record StoredUsers(Supplier<ClusterImage> image, BooleanSupplier caughtUp
         Stream<ScramMechanism> own = stored == null
                 ? Stream.empty()
                 : stored.getVerifiersList().stream().map(ScramVerifier::getMechanism);
-        return Stream.concat(own, Users.super.newestFirst(user).stream())
+        return Stream.concat(
+                        own, Stream.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512))
                 .distinct()
                 .toList();
     }

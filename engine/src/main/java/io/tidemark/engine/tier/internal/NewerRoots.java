@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOffset, long logEndOffset) {
 
-    /** As the other method, with the prefix's roots, newest first. */
+    /**
+     * The change that takes up the newest complete root, as far as its epochs agree with the log; null if there is none. A root with
+     * the only copy of some records is taken even if it is incomplete. The prefix's roots are given newest first. Blocks.
+     */
     public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix, List<TierKey> listed)
             throws TierException {
         List<TierKey> roots =

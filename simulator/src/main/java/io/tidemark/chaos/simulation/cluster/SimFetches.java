@@ -53,10 +53,6 @@ final class SimFetches implements ReplicaFetchSender {
         connection.onBroken(broker, () -> listener.onBroken("the simulated stream broke"));
         Door door = new Door(connection, listener);
         return new Stream() {
-            @Override
-            public void send(List<PartitionFetch> fetches) {
-                send(fetches, 1);
-            }
 
             @Override
             public void send(List<PartitionFetch> fetches, int waits) {

@@ -39,7 +39,7 @@ public final class RemovedReplicas {
         removals.remove(key);
     }
 
-    /** As the other method, but leaves the removals whose logs are still needed. */
+    /** Takes out the removals that are due, unless their logs are still needed. Those that the image does not confirm are only forgotten. */
     public List<PartitionKey> takeDue(ClusterImage image, long nowMs, Predicate<PartitionKey> isUnneeded) {
         return take(image, nowMs, false, isUnneeded);
     }
