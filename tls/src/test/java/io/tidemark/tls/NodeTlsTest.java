@@ -11,6 +11,7 @@ import io.tidemark.pki.Validity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -43,9 +44,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeTlsTest {
     private static final String HOST = "node.example";
     private static final List<String> HOSTS = List.of(HOST);
-    private static final CertificateAuthority NODE_CA = CertificateAuthority.create("nodes");
-    private static final CertificateAuthority CLIENT_CA = CertificateAuthority.create("clients");
-    private static final CertificateAuthority FOREIGN_CA = CertificateAuthority.create("foreign");
+    private static final CertificateAuthority NODE_CA =
+            CertificateAuthority.create("nodes", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private static final CertificateAuthority CLIENT_CA =
+            CertificateAuthority.create("clients", Validity.days(Validity.DEFAULT_CA_DAYS));
+    private static final CertificateAuthority FOREIGN_CA =
+            CertificateAuthority.create("foreign", Validity.days(Validity.DEFAULT_CA_DAYS));
     private static final CertifiedKey NODE = NODE_CA.issueNode(1, HOSTS);
 
     private final Path directory;
@@ -58,11 +62,14 @@ class NodeTlsTest {
                 directory.resolve("data/tls.crt"),
                 directory.resolve("data/tls.key"),
                 directory.resolve("nodes.crt"),
-                directory.resolve("clients.crt"));
+                directory.resolve("clients.crt"),
+                null,
+                null,
+                null);
         NODE_CA.writeCertificate(files.nodeCa());
         CLIENT_CA.writeCertificate(directory.resolve("clients.crt"));
         install(NODE);
-        tls = NodeTls.load(files, 1, Set.of(HOST), TlsMode.REQUIRE, false);
+        tls = NodeTls.load(files, 1, Set.of(HOST), TlsMode.REQUIRE, false, TlsOptions.DEFAULT);
     }
 
     @AfterEach
@@ -82,11 +89,17 @@ class NodeTlsTest {
 
     private ClientTls client(CertifiedKey key) throws IOException {
         key.write(directory.resolve("client.pem"));
-        return ClientTls.load(files.nodeCa(), directory.resolve("client.pem"), null, null, true);
+        return ClientTls.load(
+                files.nodeCa(),
+                directory.resolve("client.pem"),
+                null,
+                new StorePasswords(null, null, null),
+                null,
+                true);
     }
 
     private ClientTls anonymous(boolean verifyHost) throws IOException {
-        return ClientTls.load(files.nodeCa(), null, null, null, verifyHost);
+        return ClientTls.load(files.nodeCa(), null, null, new StorePasswords(null, null, null), null, verifyHost);
     }
 
     /** Returns the server's session. */
@@ -136,7 +149,7 @@ class NodeTlsTest {
                 "belongs to node 2",
                 NODE_CA.issueNode(2, HOSTS),
                 "URI:tidemark://node/1",
-                NODE_CA.issueServer(HOSTS),
+                NODE_CA.issueServer(HOSTS, Validity.days(Validity.DEFAULT_DAYS)),
                 "matching " + HOST,
                 NODE_CA.issueNode(1, List.of("other.example")),
                 "is not trusted",
@@ -198,6 +211,18 @@ class NodeTlsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16LE"})
+    void aPasswordFileInAnotherEncodingIsRefusedByName(String charset) throws Exception {
+        Path trust = store("PKCS12", "trust", NODE_CA.key(), "");
+        Path node = store("PKCS12", "node", NODE, "store");
+        Path password = Files.writeString(directory.resolve("password"), "s\u00e9cret", Charset.forName(charset));
+        NodeFiles files = new NodeFiles(node, node, trust, null, password, password, null);
+
+        assertThatThrownBy(() -> NodeMaterial.load(files, 1, Set.of(HOST), TlsOptions.DEFAULT))
+                .hasMessage("the password in " + password + " is not UTF-8 text; save it as UTF-8");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"PKCS12", "JKS"})
     void nodesAndClientsReadStores(String type) throws Exception {
         CertifiedKey alice = CLIENT_CA.issueUser("alice");
@@ -246,7 +271,7 @@ class NodeTlsTest {
         NodeFiles withList = new NodeFiles(
                 files.certificate(), files.key(), files.nodeCa(), files.clientCa(), null, null, revoke(CLIENT_CA));
         List<String> closed = new ArrayList<>();
-        try (NodeTls revoking = NodeTls.load(withList, 1, Set.of(HOST), TlsMode.REQUIRE, false)) {
+        try (NodeTls revoking = NodeTls.load(withList, 1, Set.of(HOST), TlsMode.REQUIRE, false, TlsOptions.DEFAULT)) {
             SSLSession session = connect(client(alice), HOST);
             SSLSession other = connect(client(CLIENT_CA.issueUser("bob")), HOST);
             revoking.watch(session, revoking.identify(session), () -> closed.add("alice"));
@@ -292,7 +317,8 @@ class NodeTlsTest {
 
     @Test
     void aCasNewKeyDoesNotCountAsAnIntermediate() throws Exception {
-        CertificateAuthority rolledOver = CertificateAuthority.create("clients");
+        CertificateAuthority rolledOver =
+                CertificateAuthority.create("clients", Validity.days(Validity.DEFAULT_CA_DAYS));
         CertifiedKey user = rolledOver.issueUser("dave");
         List<X509Certificate> chain = List.of(user.certificate(), intermediate(CLIENT_CA, rolledOver.certificate()));
 

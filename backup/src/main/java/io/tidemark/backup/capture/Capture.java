@@ -22,7 +22,6 @@ import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
@@ -72,19 +71,8 @@ public final class Capture {
         /** Consecutive batches that must be in a pack of the next commit. */
         void store(int timelineId, List<ArrivedBatch> batches);
 
-        /** An error if records were lost to the backup. By default, its message goes to one of the two methods below. */
-        default void onFinding(PlanWarning finding) {
-            if (Warnings.isError(finding)) {
-                onGap(finding.getMessage());
-            } else {
-                warn(finding.getMessage());
-            }
-        }
-
-        /** Records were lost to the backup. */
-        default void onGap(String message) {}
-
-        default void warn(String message) {}
+        /** An error if records were lost to the backup. */
+        void onFinding(PlanWarning finding);
     }
 
     public Capture(RepositoryState state, Predicate<String> filter, Output output) {

@@ -191,18 +191,12 @@ public final class Repository {
     }
 
     /**
-     * Reads only the index entries of some timelines.
+     * Reads only the index entries of some timelines, without what a snapshot covers. The log start of such a timeline is then the
+     * end of its part.
      *
      * @param startMs records that the cluster had deleted by this time are not needed
      * @param untilMs nor are those that arrived after this time, which is not before {@code startMs}
-     * @deprecated use {@link #select(Set, long, long, GroupSnapshot)}
      */
-    @Deprecated(since = "0.5.0")
-    public Selection select(Set<Integer> timelineIds, long startMs, long untilMs) {
-        return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
-    }
-
-    /** Also leaves out what a snapshot covers. The log start of such a timeline is then the end of its part. */
     public Selection select(Set<Integer> timelineIds, long startMs, long untilMs, GroupSnapshot groups) {
         return new Selection(this, timelineIds, startMs, untilMs, groups);
     }
@@ -228,14 +222,7 @@ public final class Repository {
         chunks.forEach(chunk -> action.accept(chunk, decode(pack, chunk, stored, chunk.position() - first.position())));
     }
 
-    /** Lists the store once, and returns a test for whether a pack was in the listing. */
-    public Predicate<Pack> listPresentPacks() {
-        ObjectSet present = new ObjectSet();
-        storage.store().forEach(Layout.PACKS, entry -> present.add(entry.key()));
-        return pack -> present.contains(pack.key());
-    }
-
-    /** Like {@link #listPresentPacks}, but lists a directory of packs only when the test first needs it. Not thread-safe. */
+    /** A test for whether a pack is in the store. It lists a directory of packs when it first needs it. Not thread-safe. */
     public Predicate<Pack> listPresentPacksOnDemand() {
         ObjectSet present = new ObjectSet();
         Set<String> listed = new HashSet<>();

@@ -34,18 +34,9 @@ public final class GroupBudget {
         boolean allows(long held, long used, long capacity);
     }
 
-    /** Allows {@code limitBytes} for groups and offsets, and half as much for members, shared by up to so many coordinators. */
-    public GroupBudget(long limitBytes, int coordinators) {
-        this(limitBytes, coordinators, (held, used, capacity) -> true);
-    }
-
-    /** Also keeps the groups of each user within a share. A group counts for the first user that changes it. */
-    public GroupBudget(long limitBytes, int coordinators, Share share) {
-        this(limitBytes, coordinators, share, Account.ALONE);
-    }
-
     /**
-     * Also shares memory with the node's other budgets.
+     * Allows {@code limitBytes} for groups and offsets, and half as much for members, shared by up to so many coordinators. The
+     * groups of each user stay within a share. A group counts for the first user that changes it.
      *
      * @param claims given a limit, returns the function from its usage to the part of it that is available now
      */

@@ -24,47 +24,21 @@ public final class DenseBatches {
     private long seenStamp = ArrivalStamp.NONE;
     private long expiredStamp = ArrivalStamp.NONE;
 
-    /**
-     * @param startOffset the first offset of the output
-     * @deprecated use {@link #DenseBatches(StampedSink, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public DenseBatches(long startOffset, Sink sink) {
-        this((batch, stamp) -> sink.add(batch), startOffset);
-    }
-
-    /** Keeps arrival stamps. A placeholder gets the stamp of the last batch that it replaces. */
+    /** The output begins at {@code startOffset}. A placeholder gets the arrival stamp of the last batch that it replaces. */
     public DenseBatches(StampedSink sink, long startOffset) {
         this.sink = sink;
         this.emittedEndOffset = startOffset;
         this.seenEndOffset = startOffset;
     }
 
-    /** Takes the batches that follow each other without a gap. */
-    @FunctionalInterface
-    public interface Sink {
-        /** The next batch. */
-        void add(ByteBuffer batch) throws IOException;
-    }
-
-    /** A {@link Sink} that also takes each batch's {@link ArrivalStamp}. */
+    /** Takes the batches that follow each other without a gap, each with its {@link ArrivalStamp}. */
     @FunctionalInterface
     public interface StampedSink {
         /** The next batch. */
         void add(ByteBuffer batch, long stamp) throws IOException;
     }
 
-    /**
-     * A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it.
-     *
-     * @deprecated use {@link #keep(ByteBuffer, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public void keep(ByteBuffer batch) throws IOException {
-        keep(batch, ArrivalStamp.NONE);
-    }
-
-    /** As {@link #keep(ByteBuffer)}, with the batch's stamp. */
+    /** A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it. */
     public void keep(ByteBuffer batch, long stamp) throws IOException {
         if (CompactedBatches.isPlaceholder(batch)
                 && CompactedBatches.hasExpiredTombstones(batch)
@@ -92,17 +66,7 @@ public final class DenseBatches {
         seenEndOffset = emittedEndOffset;
     }
 
-    /**
-     * A batch of which nothing is left.
-     *
-     * @deprecated use {@link #drop(ByteBuffer, long)}
-     */
-    @Deprecated(since = "0.5.0")
-    public void drop(ByteBuffer batch) throws IOException {
-        drop(batch, ArrivalStamp.NONE);
-    }
-
-    /** As {@link #drop(ByteBuffer)}, with the batch's stamp. */
+    /** A batch of which nothing is left. */
     public void drop(ByteBuffer batch, long stamp) throws IOException {
         if (opensEpoch(batch, stamp)) {
             ByteBuffer header = BatchSubset.of(batch, List.of(), -1);

@@ -73,12 +73,6 @@ public final class ProducerStates {
         public Snapshot(long producerId, short producerEpoch, List<Batch> batches, long lastArrivalMs) {
             this(producerId, producerEpoch, batches, lastArrivalMs, UNKNOWN_TIME);
         }
-
-        /** @deprecated use the constructor with all components */
-        @Deprecated(since = "0.5.0")
-        public Snapshot(long producerId, short producerEpoch, List<Batch> batches) {
-            this(producerId, producerEpoch, batches, UNKNOWN_TIME);
-        }
     }
 
     /** The states that a list of {@link #snapshots} stands for. */
@@ -205,12 +199,11 @@ public final class ProducerStates {
         }
     }
 
-    /** Takes a batch that is in the log; no validation. Batches without a producer id are ignored. */
-    public void replay(ByteBuffer batch) {
-        replay(batch, UNKNOWN_TIME);
-    }
-
-    /** As {@link #replay(ByteBuffer)}, with the batch's arrival time in epoch milliseconds; negative if unknown. */
+    /**
+     * Takes a batch that is in the log; no validation. Batches without a producer id are ignored.
+     *
+     * @param arrivalMs epoch milliseconds; negative if unknown
+     */
     public void replay(ByteBuffer batch, long arrivalMs) {
         append(batch, ProducerWindow.NOT_TIMED, arrivalMs);
     }

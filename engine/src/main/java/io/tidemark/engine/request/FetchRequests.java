@@ -50,14 +50,7 @@ public final class FetchRequests {
      * @param rack as in a fetch
      * @param ended runs at most once, on any thread and possibly before this returns; it must not block or throw
      * @return null if the partition cannot be watched now
-     * @deprecated use {@link #watch(RequestContext, FetchPartition, String, Isolation, Runnable)}
      */
-    @Deprecated(since = "0.5.0")
-    public @Nullable Fetch watch(RequestContext context, FetchPartition wanted, String rack, Runnable ended) {
-        return watch(context, wanted, rack, Isolation.ISOLATION_READ_COMMITTED, ended);
-    }
-
-    /** As {@link #watch(RequestContext, FetchPartition, String, Runnable)}, which is read committed, with any isolation. */
     public @Nullable Fetch watch(
             RequestContext context, FetchPartition wanted, String rack, Isolation isolation, Runnable ended) {
         FetchRequest options = FetchRequest.newBuilder().setIsolation(isolation).build();

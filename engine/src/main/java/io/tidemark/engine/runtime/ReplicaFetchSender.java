@@ -13,13 +13,12 @@ public interface ReplicaFetchSender {
 
     /** A stream to one leader; used by one thread at a time. */
     interface Stream {
-        /** Sends fetches in one message. A fetch of a partition replaces the one before it. */
-        void send(List<PartitionFetch> fetches);
 
-        /** The same for fetches that the leader may park for {@code waits} times as long as usual. */
-        default void send(List<PartitionFetch> fetches, int waits) {
-            send(fetches);
-        }
+        /**
+         * Sends fetches in one message. A fetch of a partition replaces the one before it. The leader may park them for
+         * {@code waits} times as long as usual.
+         */
+        void send(List<PartitionFetch> fetches, int waits);
 
         /** Closes the stream. Later listener calls can be ignored. */
         void close();
@@ -31,9 +30,7 @@ public interface ReplicaFetchSender {
         void onReply(PartitionKey key, FetchReply reply);
 
         /** Runs {@code task}, on any thread, once the partition has consumed the replies delivered so far. */
-        default void afterReplies(PartitionKey key, Runnable task) {
-            task.run();
-        }
+        void afterReplies(PartitionKey key, Runnable task);
 
         /** The stream failed, and its outstanding responses are lost. */
         void onBroken(String reason);

@@ -17,7 +17,7 @@ final class RecordingSender implements ReplicaFetchSender {
         listeners.add(listener);
         return new Stream() {
             @Override
-            public void send(List<PartitionFetch> fetches) {
+            public void send(List<PartitionFetch> fetches, int waits) {
                 messages.add(fetches);
             }
 

@@ -9,10 +9,12 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ClientQuotas;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -57,6 +59,11 @@ class OffsetApisTest {
         public <T extends ConnectionState> T connectionState(Class<T> type, Supplier<T> initial) {
             return initial.get();
         }
+
+        @Override
+        public String listener() {
+            return BrokerListeners.KAFKA;
+        }
     }
 
     @ParameterizedTest
@@ -67,8 +74,14 @@ class OffsetApisTest {
         assertThat(memory.open().lease("other").tryHold(memory.open().capacityBytes()))
                 .isTrue();
         EngineMetrics metrics = new EngineMetrics(new SimpleMeterRegistry());
-        OffsetApis offsets = new OffsetApis(
-                new DataPath(null, () -> ClusterImage.EMPTY, Authorizer.ALLOW_ALL, memory, metrics, Runnable::run));
+        OffsetApis offsets = new OffsetApis(new DataPath(
+                null,
+                () -> ClusterImage.EMPTY,
+                Authorizer.ALLOW_ALL,
+                memory,
+                metrics,
+                Runnable::run,
+                ClientQuotas.none()));
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
         var latest =

@@ -56,16 +56,9 @@ public final class RemoteMetadataClient implements MetadataClient {
     }
 
     /**
-     * Starts to follow a cluster's metadata. Returns at once; the image comes when a node is reached.
-     *
-     * @param clusterId the cluster; nodes of another one are refused
-     * @param quorumGrpcEndpoints gRPC addresses of quorum nodes, at least one
+     * Starts to follow a cluster's metadata. Returns at once; the image comes when a node is reached. It needs the gRPC address of at
+     * least one quorum node, and refuses the nodes of another cluster.
      */
-    public static RemoteMetadataClient connect(String clusterId, List<Endpoint> quorumGrpcEndpoints) {
-        return connect(clusterId, quorumGrpcEndpoints, NodeDialer.PLAINTEXT);
-    }
-
-    /** Like {@link #connect(String, List)}, with the node's transport security. */
     public static RemoteMetadataClient connect(
             String clusterId, List<Endpoint> quorumGrpcEndpoints, NodeDialer dialer) {
         RemoteMetadataClient client = new RemoteMetadataClient(clusterId, quorumGrpcEndpoints, dialer);

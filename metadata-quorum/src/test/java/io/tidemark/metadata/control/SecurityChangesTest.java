@@ -10,12 +10,12 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.ChangeLines;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.Acls;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.Acl;
@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-@SuppressWarnings("deprecation") // Released API stays tested.
 class SecurityChangesTest {
     private static final Acl ACL = Acls.allow(
             "User:alice", AclOperation.ACL_OPERATION_READ, AclResourceType.ACL_RESOURCE_TYPE_TOPIC, "orders");
@@ -44,7 +43,15 @@ class SecurityChangesTest {
 
     private final List<String> printed = new ArrayList<>();
     private ClusterImage image = new ClusterImage(
-            0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
+            0,
+            "c",
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            TreePMap.empty(),
+            0,
+            FeatureLevel.LATEST,
+            Tables.EMPTY);
 
     @Test
     void aUserExistsWhileItHasAVerifierWhichIsNeverPrinted() throws MetadataFormatException {
@@ -59,7 +66,7 @@ class SecurityChangesTest {
 
         apply(users(alice().addRemove(SCRAM_MECHANISM_SHA_256)));
         assertThat(SecurityTables.user(image, "alice")).isNull();
-        assertThat(printed.toString()).contains("users entry alice set").doesNotContain("pepper", "stored_key");
+        assertThat(printed.toString()).contains("AlterUsers").doesNotContain("pepper", "stored_key");
     }
 
     @Test
@@ -140,7 +147,6 @@ class SecurityChangesTest {
     /** Applies a command, and checks that a retry succeeds without a change. */
     private void apply(ClusterCommand command) {
         ClusterDelta delta = Objects.requireNonNull(decide(command).delta());
-        printed.addAll(ChangeLines.of(image, delta, 10));
         image = ClusterImages.apply(image, delta);
         printed.add(command + " " + delta + " " + image);
         assertThat(decide(command)).matches(retry -> retry.answer().isOk() && retry.delta() == null);

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
-@SuppressWarnings("deprecation") // Released API stays tested.
 class ClusterImagesTest {
     private static final UUID TOPIC = new UUID(1, 1);
 
@@ -81,7 +80,8 @@ class ClusterImagesTest {
                 TreePMap.<String, UUID>empty().plus("orders", second.topicId()),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
 
         ClusterDelta delta = ClusterImages.diff(before, after);
 
@@ -112,7 +112,8 @@ class ClusterImagesTest {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                Tables.EMPTY);
         ClusterImage after = ClusterImage.EMPTY.atIndex(6);
 
         ClusterDelta delta = ClusterImages.diff(before, after);
@@ -157,39 +158,6 @@ class ClusterImagesTest {
         assertThat(ClusterImages.diff(before, image).partitions()).containsOnlyKeys(changed);
     }
 
-    @Test
-    void changesReadAsOneLineEach() {
-        SortedMap<PartitionKey, PartitionImage> partitions = new TreeMap<>();
-        partitions.put(
-                new PartitionKey(TOPIC, 0),
-                new PartitionImage(
-                        List.of(1, 2),
-                        List.of(),
-                        List.of(),
-                        List.of(2),
-                        List.of(1),
-                        List.of(),
-                        2,
-                        3,
-                        4,
-                        2,
-                        RecoveryState.RECOVERING,
-                        3,
-                        PartitionImage.NO_THROTTLE,
-                        List.of(),
-                        1,
-                        Collections.emptySortedMap()));
-        ClusterImage before = withTopic(2);
-        ClusterDelta delta = delta(5, 6, partitions);
-
-        assertThat(ChangeLines.of(before, delta, 10))
-                .containsExactly("partition orders-0 leader 1->2 leaderEpoch 3 partitionEpoch 4 isr [1, 2]->[2]"
-                        + " elr [1] lastKnownElr [] UNCLEAN: records may be lost");
-        assertThat(ChangeLines.of(before, delta, 0)).containsExactly("1 partitions changed");
-        assertThat(ChangeLines.of(ClusterImage.EMPTY, ClusterImages.diff(ClusterImage.EMPTY, before), 10))
-                .containsExactly("topic orders (" + TOPIC + ") created with 2 partitions");
-    }
-
     private static ClusterImage withTopic(int partitions) {
         List<PartitionImage> images = new ArrayList<>();
         for (int i = 0; i < partitions; i++) {
@@ -216,7 +184,8 @@ class ClusterImagesTest {
                 TreePMap.<String, UUID>empty().plus("orders", TOPIC),
                 TreePMap.empty(),
                 0,
-                FeatureLevel.FIRST);
+                FeatureLevel.FIRST,
+                Tables.EMPTY);
     }
 
     private static ClusterDelta change(long fromIndex, long toIndex, int partition, PartitionImage image) {
@@ -239,7 +208,8 @@ class ClusterImagesTest {
                 new TreeMap<>(),
                 null,
                 null,
-                null);
+                null,
+                TableChanges.NONE);
     }
 
     private static PartitionImage partition(int partitionEpoch) {

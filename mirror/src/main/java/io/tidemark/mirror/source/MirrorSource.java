@@ -7,14 +7,6 @@ import java.util.Map;
 
 /** The metadata of a source cluster. Thread-safe. Calls block, time out after five seconds, and fail with {@link SourceException}. */
 public interface MirrorSource extends AutoCloseable {
-    /**
-     * Opens {@code [scheme://]host:port[,host:port...]}. Connects on first use.
-     *
-     * @throws IllegalArgumentException if the address or a setting is invalid
-     */
-    static MirrorSource open(String source, Map<String, String> settings) {
-        return open(SourceAddress.parse(source, settings));
-    }
 
     /** Opens an address whose settings are trusted: they can name files. See {@link SourceCredentials}. */
     static MirrorSource open(SourceAddress address) {
@@ -25,9 +17,7 @@ public interface MirrorSource extends AutoCloseable {
     String clusterId();
 
     /** The advertised addresses of its brokers as {@code host:port}, in order. */
-    default List<String> brokers() {
-        return List.of();
-    }
+    List<String> brokers();
 
     /** All readable topics except internal ones, ordered by name. */
     List<SourceTopic> topics();
@@ -50,9 +40,7 @@ public interface MirrorSource extends AutoCloseable {
     }
 
     /** All ACLs. Some may not be valid in this cluster. */
-    default List<Acl> acls() {
-        throw new SourceException("this kind of source has no ACLs", null);
-    }
+    List<Acl> acls();
 
     @Override
     void close();

@@ -26,7 +26,8 @@ final class LoginFixture implements Users, LoginEvents, Clock {
 
     Authenticator authenticator(LoginSettings.@Nullable Tokens tokens) throws IOException {
         return new Authenticator(
-                new LoginSettings(true, true, LoginSettings.MECHANISMS, PrincipalRules.parse("DEFAULT"), tokens),
+                new LoginSettings(
+                        true, true, LoginSettings.MECHANISMS, PrincipalRules.parse("DEFAULT"), tokens, Map.of()),
                 this,
                 this,
                 this);
@@ -73,5 +74,10 @@ final class LoginFixture implements Users, LoginEvents, Clock {
     @Override
     public long wallMs() {
         return nowMs.get();
+    }
+
+    @Override
+    public List<ScramMechanism> newestFirst(String user) {
+        return List.of(ScramMechanism.SCRAM_MECHANISM_SHA_256, ScramMechanism.SCRAM_MECHANISM_SHA_512);
     }
 }

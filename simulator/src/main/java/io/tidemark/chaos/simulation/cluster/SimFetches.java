@@ -53,10 +53,6 @@ final class SimFetches implements ReplicaFetchSender {
         connection.onBroken(broker, () -> listener.onBroken("the simulated stream broke"));
         Door door = new Door(connection, listener);
         return new Stream() {
-            @Override
-            public void send(List<PartitionFetch> fetches) {
-                send(fetches, 1);
-            }
 
             @Override
             public void send(List<PartitionFetch> fetches, int waits) {
@@ -153,6 +149,11 @@ final class SimFetches implements ReplicaFetchSender {
         @Override
         public void onBroken(String reason) {
             // A broken stream is irrelevant to a forged fetch.
+        }
+
+        @Override
+        public void afterReplies(PartitionKey key, Runnable task) {
+            task.run();
         }
     }
 }
