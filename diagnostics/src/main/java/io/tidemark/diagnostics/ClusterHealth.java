@@ -46,7 +46,8 @@ final class ClusterHealth {
         String remedy =
                 switch (broker.getDemotion()) {
                     case DEMOTION_STATE_STALLED -> "check the volume under its log.dirs";
-                    case DEMOTION_STATE_DISK_FULL -> "trim a topic or delete it with --purge, lower its retention, or grow the volume";
+                    case DEMOTION_STATE_DISK_FULL ->
+                        "trim a topic or delete it with --purge, lower its retention, or grow the volume";
                     default -> "check its advertised.listeners and the network between the brokers";
                 };
         return demotionCause(broker)

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
-import io.tidemark.v1.TopicListing;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -8,6 +7,7 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.CorruptReplica;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.v1.TopicListing;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +101,8 @@ final class DiskCheckup {
     }
 
     /** A broker that refuses writes usually has a few bytes left, because the refused batch was larger. */
-    private static Optional<Finding> full(Admin admin, DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+    private static Optional<Finding> full(
+            Admin admin, DescribeReplicasResponse report, DescribeClusterResponse cluster) {
         if (report.getDiskTotalBytes() <= 0
                 || leftBytes(report) >= cluster.getMaxMessageBytes() + ALLOCATION_SLACK_BYTES) {
             return Optional.empty();
@@ -110,17 +111,20 @@ final class DiskCheckup {
                 FindingCode.BROKER_DISK_FULL,
                 report,
                 "the disk is full, and the broker rejects writes",
-                purgeAdvice(admin) + "trim a topic or delete it with --purge, lower its retention, or grow the volume"));
+                purgeAdvice(admin)
+                        + "trim a topic or delete it with --purge, lower its retention, or grow the volume"));
     }
 
     /** Deleted topics are in no other listing, so their space would be unexplained. */
     private static String purgeAdvice(Admin admin) {
         try {
             List<TopicListing> deleted = admin.listDeletedTopics();
-            String names = deleted.stream().map(TopicListing::getName).limit(NAMES_MAX).collect(Collectors.joining(", "));
+            String names =
+                    deleted.stream().map(TopicListing::getName).limit(NAMES_MAX).collect(Collectors.joining(", "));
             return deleted.isEmpty()
                     ? ""
-                    : deleted.size() + " deleted topic(s) still take space (" + names + (deleted.size() > NAMES_MAX ? ", ..." : "")
+                    : deleted.size() + " deleted topic(s) still take space (" + names
+                            + (deleted.size() > NAMES_MAX ? ", ..." : "")
                             + "), which 'tidemark topic delete NAME --purge' frees; otherwise ";
         } catch (TidemarkException unavailable) {
             return "see 'tidemark topic list --deleted' for deleted topics that still take space; otherwise ";

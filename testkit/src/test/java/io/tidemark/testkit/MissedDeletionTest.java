@@ -29,7 +29,9 @@ class MissedDeletionTest {
             cluster.stop(broker);
             assertThat(data.resolve("high-watermarks")).content().contains(gone, kept);
 
-            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> admin.listTopics().stream().filter(topic -> topic.getName().equals("gone")).forEach(admin::purgeTopic));
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> admin.listTopics().stream()
+                    .filter(topic -> topic.getName().equals("gone"))
+                    .forEach(admin::purgeTopic));
             cluster.start(broker);
             cluster.awaitReady();
             cluster.stop(broker);

@@ -191,7 +191,9 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private boolean isDeleted(String topic) {
-        admin().listTopics().stream().filter(each -> each.getName().equals(topic)).forEach(admin()::purgeTopic);
+        admin().listTopics().stream()
+                .filter(each -> each.getName().equals(topic))
+                .forEach(admin()::purgeTopic);
         return true;
     }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
-import java.util.concurrent.atomic.AtomicLong;
 
 import io.tidemark.cli.verify.WriteLoad;
 import io.tidemark.client.producer.ProducerRecord;
@@ -8,6 +7,7 @@ import io.tidemark.client.producer.RecordMetadata;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /** The demo's load: the lines of its input, whose acknowledgements time the failover. */

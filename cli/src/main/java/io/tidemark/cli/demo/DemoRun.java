@@ -81,7 +81,8 @@ final class DemoRun {
         }
         streams.awaitEnd(STREAM_LIMIT);
         DeliveryProof.Verdict afterwards = readBack(streams.ledger());
-        return new DemoReport(failovers, streams.writer().totals(), streams.flushed(), streams.readerVerdict(), afterwards);
+        return new DemoReport(
+                failovers, streams.writer().totals(), streams.flushed(), streams.readerVerdict(), afterwards);
     }
 
     private DeliveryProof.Verdict readBack(Ledger written) {

@@ -9,7 +9,6 @@ import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -130,7 +129,9 @@ final class ReferencePage {
                 "| key | default | valid values | meaning |",
                 "|---|---|---|---|");
         List<TopicConfigKey<?>> keys = new ArrayList<>(TopicConfigs.keys());
-        KafkaTopicConfigs.OWN_LEVELS.keySet().forEach(name -> keys.add(Objects.requireNonNull(KafkaTopicConfigs.key(name))));
+        KafkaTopicConfigs.OWN_LEVELS
+                .keySet()
+                .forEach(name -> keys.add(Objects.requireNonNull(KafkaTopicConfigs.key(name))));
         keys.sort(Comparator.comparing(TopicConfigKey::name));
         for (TopicConfigKey<?> key : keys) {
             lines.add(row("`" + key.name() + "`", code(key.defaultText()), key.legalValues(), key.documentation()));

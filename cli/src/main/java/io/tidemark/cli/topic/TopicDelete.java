@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.topic;
 
-import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.TopicListing;
@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "delete", description = "Delete a topic. 'topic undelete' restores it within delete.grace.ms, a day by default.")
+@Command(
+        name = "delete",
+        description = "Delete a topic. 'topic undelete' restores it within delete.grace.ms, a day by default.")
 final class TopicDelete extends NamedTopicChange {
     private final Session session;
 

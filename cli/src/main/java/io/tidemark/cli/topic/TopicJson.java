@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.topic;
-import java.time.Instant;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.Json;
@@ -11,6 +10,7 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -62,11 +62,21 @@ record TopicJson(
 
     /** An entry of {@code topic list}. */
     /** @param keptUntil the end of a deleted topic's grace period */
-    record Listing(String name, String topicId, int partitions, int replicationFactor, @Nullable String keptUntil) {
+    record Listing(
+            String name,
+            String topicId,
+            int partitions,
+            int replicationFactor,
+            @Nullable String keptUntil) {
         static Listing of(TopicListing topic) {
             return new Listing(
-                    topic.getName(), uuid(topic.getTopicId()), topic.getPartitionCount(), topic.getReplicationFactor(),
- topic.getPurgeAtMs() == 0 ? null : Instant.ofEpochMilli(topic.getPurgeAtMs()).toString());
+                    topic.getName(),
+                    uuid(topic.getTopicId()),
+                    topic.getPartitionCount(),
+                    topic.getReplicationFactor(),
+                    topic.getPurgeAtMs() == 0
+                            ? null
+                            : Instant.ofEpochMilli(topic.getPurgeAtMs()).toString());
         }
     }
 

@@ -2,9 +2,9 @@
 package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.ClusterOptions;
-import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.v1.TopicListing;
@@ -59,12 +59,14 @@ final class TopicUndelete implements Callable<Integer> {
             if (output.isJson()) {
                 session.terminal().json(new Result(name, restored, id));
             } else {
-                session.terminal().line("Topic " + name + " is back" + (restored.equals(name) ? "." : " as " + restored + "."));
+                session.terminal()
+                        .line("Topic " + name + " is back" + (restored.equals(name) ? "." : " as " + restored + "."));
             }
             if (isDisplaced) {
                 session.terminal()
                         .warn("a newer topic has taken the name " + name + ", and is unchanged. The records from before"
-                                + " the deletion are in " + restored + ". 'tidemark topic rename' can exchange the names.");
+                                + " the deletion are in " + restored
+                                + ". 'tidemark topic rename' can exchange the names.");
             }
             return isDisplaced ? ExitCode.UNHEALTHY : ExitCode.OK;
         }

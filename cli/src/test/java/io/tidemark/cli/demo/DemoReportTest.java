@@ -74,7 +74,8 @@ class DemoReportTest {
     void isNotProvenIfAnAcknowledgementCameBeforeItsFsync() {
         PacedWriter.Totals written = new PacedWriter.Totals(1, 1, 0, null);
 
-        assertThat(new DemoReport(List.of(failover(true, 640)), written, 0, GOOD, GOOD).isProven()).isFalse();
+        assertThat(new DemoReport(List.of(failover(true, 640)), written, 0, GOOD, GOOD).isProven())
+                .isFalse();
     }
 
     @Test

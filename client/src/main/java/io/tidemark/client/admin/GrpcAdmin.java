@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
-import io.tidemark.v1.UndeleteTopicRequest;
-import io.tidemark.v1.DeleteTopicRequest;
 
 import io.grpc.MethodDescriptor;
 import io.tidemark.client.TidemarkException;
@@ -29,6 +27,7 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DeadLetterProblem;
+import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeBalancerRequest;
 import io.tidemark.v1.DescribeBalancerResponse;
@@ -55,6 +54,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
 import java.util.List;
@@ -118,10 +118,12 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public void purgeTopic(TopicListing topic) {
-        topics.deleteTopic(topic.getName(), DeleteTopicRequest.newBuilder()
-                .setTopicId(topic.getTopicId())
-                .setGraceMs(0)
-                .build());
+        topics.deleteTopic(
+                topic.getName(),
+                DeleteTopicRequest.newBuilder()
+                        .setTopicId(topic.getTopicId())
+                        .setGraceMs(0)
+                        .build());
     }
 
     @Override

@@ -212,10 +212,7 @@ final class TopicCalls {
     void undeleteTopic(UndeleteTopicRequest request) {
         String what = "undelete topic " + request.getName();
         UndeleteTopicResponse answer = ask(
-                        what,
-                        AdminServiceGrpc.getUndeleteTopicMethod(),
-                        request,
-                        UndeleteTopicResponse::getError)
+                        what, AdminServiceGrpc.getUndeleteTopicMethod(), request, UndeleteTopicResponse::getError)
                 .value();
         AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
     }

@@ -76,7 +76,10 @@ final class ClusterClient implements AutoCloseable {
     void deleteTopic(int node, String name) {
         DeleteTopicResponse response = AdminServiceGrpc.newBlockingStub(channel(node))
                 .withDeadlineAfter(5, TimeUnit.SECONDS)
-                .deleteTopic(DeleteTopicRequest.newBuilder().setName(name).setGraceMs(0).build());
+                .deleteTopic(DeleteTopicRequest.newBuilder()
+                        .setName(name)
+                        .setGraceMs(0)
+                        .build());
         if (response.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             throw new AssertionError(response.getErrorMessage());
         }

@@ -30,7 +30,8 @@ class RetentionBasisTest {
 
     @Test
     void aTopicCanChooseKafkasRule() {
-        assertThat(isKept(Map.of("retention.basis", "timestamp"), ARRIVAL_MS - 8 * DAY_MS, 0)).isFalse();
+        assertThat(isKept(Map.of("retention.basis", "timestamp"), ARRIVAL_MS - 8 * DAY_MS, 0))
+                .isFalse();
     }
 
     private static boolean isKept(Map<String, String> configs, long timestampMs, long afterArrivalMs) {

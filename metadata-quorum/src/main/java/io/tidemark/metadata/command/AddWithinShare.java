@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
-import java.util.UUID;
-import io.tidemark.v1.TopicGrowthRecord;
 
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
@@ -10,6 +8,8 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.CommandRecord.CommandCase;
 import io.tidemark.v1.PartitionCreatorRecord;
+import io.tidemark.v1.TopicGrowthRecord;
+import java.util.UUID;
 
 /**
  * Creates a topic or adds partitions, unless that exceeds a broker's limit or a user's share of it.
@@ -47,7 +47,8 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
         MetadataSchema.typeOf(command.addition()).write(command.addition(), inner);
         var message = entry.getAddWithinShareBuilder()
                 .setUser(command.user())
-                .setBrokerPartitions(command.brokerPartitions()).setGrowthFactor(command.growthFactor());
+                .setBrokerPartitions(command.brokerPartitions())
+                .setGrowthFactor(command.growthFactor());
         switch (inner.getCommandCase()) {
             case CREATE_TOPIC -> message.setCreateTopic(inner.getCreateTopic());
             case CREATE_TOPIC_IN_STATE -> message.setCreateTopicInState(inner.getCreateTopicInState());
@@ -72,6 +73,7 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
         return new AddWithinShare(
                 message.getUser(),
                 message.getBrokerPartitions(),
-                MetadataSchema.typeOf(entry).reader().read(entry), message.getGrowthFactor());
+                MetadataSchema.typeOf(entry).reader().read(entry),
+                message.getGrowthFactor());
     }
 }

@@ -147,7 +147,9 @@ final class TopicCommands {
     }
 
     private static void write(ClusterCommand.UndeleteTopic command, CommandRecord.Builder entry) {
-        entry.setUndeleteTopic(UndeleteTopic.newBuilder().setTopicId(IdCodec.write(command.topicId())).setNewName(command.newName()));
+        entry.setUndeleteTopic(UndeleteTopic.newBuilder()
+                .setTopicId(IdCodec.write(command.topicId()))
+                .setNewName(command.newName()));
     }
 
     private static ClusterCommand read(UndeleteTopic message) throws MetadataFormatException {

@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
-import java.util.UUID;
-import java.util.Iterator;
-import java.util.Deque;
-import java.util.Comparator;
-import java.util.Collection;
-import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
-import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.ClusterDelta;
-import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -21,12 +13,19 @@ import io.tidemark.security.FairShare;
 import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionCreatorRecord;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the partitions of every broker within its limit, and those that a user adds within its {@link FairShare}. A deleted topic
@@ -72,7 +71,8 @@ public final class PartitionShares {
     private @Nullable Decision add(TopicImage topic) {
         TopicImage before = cluster.before().topics().get(topic.topicId());
         int first = before == null ? 0 : before.partitions().size();
-        List<PartitionImage> added = topic.partitions().subList(first, topic.partitions().size());
+        List<PartitionImage> added =
+                topic.partitions().subList(first, topic.partitions().size());
         Map<Integer, Long> receivers = byBroker(added.stream());
         count(used, added.stream(), 1);
         count(held, added.stream(), 1);
@@ -80,7 +80,8 @@ public final class PartitionShares {
         for (int brokerId : receivers.keySet()) {
             for (Iterator<TopicImage> next = purgeable.iterator(); !fits(brokerId) && next.hasNext(); ) {
                 TopicImage deleted = next.next();
-                if (deleted.partitions().stream().anyMatch(each -> each.replicas().contains(brokerId))) {
+                if (deleted.partitions().stream()
+                        .anyMatch(each -> each.replicas().contains(brokerId))) {
                     next.remove();
                     purge(deleted);
                 }
@@ -118,8 +119,8 @@ public final class PartitionShares {
     private Deque<TopicImage> purgeable() {
         return cluster.before().topics().values().stream()
                 .filter(topic -> topic.isDeleted() && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS)
-                .filter(topic ->
-                        isExempt() || ownPartitions(topic).count() == topic.partitions().size())
+                .filter(topic -> isExempt()
+                        || ownPartitions(topic).count() == topic.partitions().size())
                 .sorted(Comparator.comparingLong(TopicImage::purgeAtMs))
                 .collect(Collectors.toCollection(ArrayDeque::new));
     }
@@ -139,13 +140,15 @@ public final class PartitionShares {
                 + "; use fewer partitions, delete unused topics, add brokers, or raise that setting or the heap";
         ErrorCode error = ErrorCode.ERROR_CODE_INVALID_PARTITIONS;
         List<CommandAnswer.PartitionOutcome> refused = List.of(new CommandAnswer.PartitionOutcome(first, error, null));
-        return new Decision(null, new CommandAnswer(error, message, cluster.before().index(), -1, null, refused, -1));
+        return new Decision(
+                null, new CommandAnswer(error, message, cluster.before().index(), -1, null, refused, -1));
     }
 
     /** The partitions of a topic that the command's user has added. */
     private Stream<PartitionImage> ownPartitions(TopicImage topic) {
         UUID id = topic.topicId();
-        return cluster.before()
+        return cluster
+                .before()
                 .rows(AddWithinShare.CREATORS)
                 .subMap(new PartitionKey(id, 0), new PartitionKey(id, Integer.MAX_VALUE))
                 .values()

@@ -83,7 +83,7 @@ public final class ReplicaGrowth {
 
     /** Prefers racks that the partition does not use yet; the partition number spreads ties over the brokers. */
     private static List<Integer> grown(
- ClusterImage image, UUID topicId, PartitionImage partition, int number, int replicationFactor) {
+            ClusterImage image, UUID topicId, PartitionImage partition, int number, int replicationFactor) {
         List<Integer> target = new ArrayList<>(partition.replicas());
         List<String> usedRacks = new ArrayList<>();
         List<BrokerImage> candidates = new ArrayList<>();

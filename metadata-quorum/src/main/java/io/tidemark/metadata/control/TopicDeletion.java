@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
-import io.tidemark.metadata.image.TopicStates;
-import io.tidemark.metadata.image.MirrorLinks;
-import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.command.ClusterCommand.DeleteTopic;
 import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
 import io.tidemark.metadata.command.ClusterCommand.UndeleteTopic;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +98,8 @@ final class TopicDeletion {
             if (MirrorLinks.linkOf(cluster.before(), topic) != null && TopicStates.isCopy(topic.state())) {
                 return cluster.refused(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        "topic " + topic.name() + " is a mirror's copy, which cannot be renamed; switch over, fail over or"
+                        "topic " + topic.name()
+                                + " is a mirror's copy, which cannot be renamed; switch over, fail over or"
                                 + " delete that mirror first");
             }
         }

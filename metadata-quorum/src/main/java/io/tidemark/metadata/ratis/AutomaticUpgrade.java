@@ -30,7 +30,9 @@ final class AutomaticUpgrade {
             poll = null;
             timer.reset();
         }
-        if (image.clusterId().isEmpty() || image.featureLevel() >= FeatureLevel.LATEST || (poll != null && !poll.isDone())) {
+        if (image.clusterId().isEmpty()
+                || image.featureLevel() >= FeatureLevel.LATEST
+                || (poll != null && !poll.isDone())) {
             return false;
         }
         VoterFeatures.Supported supported = poll == null ? null : poll.join();
@@ -39,7 +41,8 @@ final class AutomaticUpgrade {
                 && timer.isDue(
                         supported.withBrokers(image),
                         supported.problem(FeatureLevel.LATEST) == null
-                                && members.stream().allMatch(voter -> supported.levels().containsKey(voter.nodeId())),
+                                && members.stream()
+                                        .allMatch(voter -> supported.levels().containsKey(voter.nodeId())),
                         nowMs);
         if (isDue) {
             // A refusal is logged once in each delay, and not at every poll.

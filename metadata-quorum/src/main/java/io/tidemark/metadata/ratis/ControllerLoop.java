@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
-import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.HeartbeatAnswer;
@@ -21,6 +20,7 @@ import io.tidemark.metadata.control.ProbeResult;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.ControllerEndpoint;
 import io.tidemark.metadata.remote.ImageFeed;
 import io.tidemark.metadata.remote.LoopThread;
@@ -145,11 +145,13 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
 
     void enableFeatureUpgrades(long delayMs) {
         AutomaticUpgrade upgrade = new AutomaticUpgrade(voterFeatures, delayMs);
-        every(AutomaticUpgrade.POLL_MS, () -> withDuties(active -> {
-            if (upgrade.isDue(activeTerm, feed.image(), view().voters(), nowMs())) {
-                propose(new UpgradeFeatures(FeatureLevel.LATEST));
-            }
-        }));
+        every(
+                AutomaticUpgrade.POLL_MS,
+                () -> withDuties(active -> {
+                    if (upgrade.isDue(activeTerm, feed.image(), view().voters(), nowMs())) {
+                        propose(new UpgradeFeatures(FeatureLevel.LATEST));
+                    }
+                }));
     }
 
     void configureBalancer(BalancerSettings defaults) {

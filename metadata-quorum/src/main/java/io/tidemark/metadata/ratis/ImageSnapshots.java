@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
-import java.nio.channels.FileChannel;
 
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.image.ClusterImage;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
-import java.io.UncheckedIOException;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.metadata.command.ClusterCommand;
@@ -18,6 +17,7 @@ import io.tidemark.metadata.remote.ImageFeed;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;

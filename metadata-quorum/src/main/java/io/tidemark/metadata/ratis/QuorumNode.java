@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
-import java.nio.file.Path;
 
 import io.grpc.BindableService;
 import io.tidemark.metadata.control.HealthGrade;
@@ -14,6 +13,7 @@ import io.tidemark.metadata.remote.QuorumView;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.BalancerSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

@@ -50,7 +50,8 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
         }
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (server, types) -> server.protocolNegotiator(new RaftTransport(tls))
-                        .intercept(replies).intercept(new RecipientCheck(self, room)));
+                        .intercept(replies)
+                        .intercept(new RecipientCheck(self, room)));
         return parameters;
     }
 

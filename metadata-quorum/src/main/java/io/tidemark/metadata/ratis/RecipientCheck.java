@@ -43,7 +43,10 @@ final class RecipientCheck implements ServerInterceptor {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             IdleConnections idle = new IdleConnections();
-            return server.protocolNegotiator(idle).intercept(replies).intercept(idle).intercept(new RecipientCheck(self, room));
+            return server.protocolNegotiator(idle)
+                    .intercept(replies)
+                    .intercept(idle)
+                    .intercept(new RecipientCheck(self, room));
         });
         return parameters;
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
-import io.tidemark.metadata.control.ReplicaGrowth;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
 import io.tidemark.metadata.command.internal.SetVoterRacks;
 import io.tidemark.metadata.control.DrillRules;
+import io.tidemark.metadata.control.ReplicaGrowth;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;

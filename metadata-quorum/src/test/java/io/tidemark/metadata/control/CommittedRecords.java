@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
-import java.util.UUID;
-import java.util.HashSet;
-import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,10 +11,13 @@ import io.tidemark.metadata.command.ClusterCommand.ReportFailedReplicas;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +73,8 @@ final class CommittedRecords {
             return;
         }
         holders.forEach((key, held) -> {
-            if ((registration.lossy() && everUnflushed.contains(key.topicId())) || registration.uncleanPartitions().contains(key)) {
+            if ((registration.lossy() && everUnflushed.contains(key.topicId()))
+                    || registration.uncleanPartitions().contains(key)) {
                 held.remove(registration.brokerId());
             }
         });

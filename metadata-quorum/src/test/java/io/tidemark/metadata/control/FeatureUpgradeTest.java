@@ -113,17 +113,20 @@ class FeatureUpgradeTest {
         cluster.ok(new UpgradeFeatures(FeatureLevel.SAFE_DEFAULTS - 1));
         UUID optedOut = create(cluster, "opted-out", "durability", "replicated");
         UUID flushed = create(cluster, "flushed", "durability", "flushed");
-        assertThat(TopicConfigs.of(cluster.image, TestCluster.TOPIC).durability()).isEqualTo(Durability.REPLICATED);
+        assertThat(TopicConfigs.of(cluster.image, TestCluster.TOPIC).durability())
+                .isEqualTo(Durability.REPLICATED);
 
         cluster.upgraded();
         UUID created = create(cluster, "created");
         cluster.ok(new ClusterCommand.FenceBrokers(List.of(cluster.life(0))));
         cluster.ok(cluster.lossyRegistration(0));
 
-        assertThat(TopicConfigs.of(cluster.image, TestCluster.TOPIC).durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(cluster.image, TestCluster.TOPIC).durability())
+                .isEqualTo(Durability.FLUSHED);
         assertThat(TopicConfigs.of(cluster.image, optedOut).durability()).isEqualTo(Durability.REPLICATED);
         assertThat(List.of(TestCluster.TOPIC, optedOut, flushed, created))
-                .filteredOn(id -> cluster.image.topics().get(id).partitions().get(0).elr().contains(0))
+                .filteredOn(id ->
+                        cluster.image.topics().get(id).partitions().get(0).elr().contains(0))
                 .containsExactly(flushed, created);
     }
 

@@ -99,11 +99,15 @@ class KafkaTopicConfigsTest {
     void flushingEachMessageMeansFlushedUnlessTheTopicOverridesTheDefault() {
         Map<String, String> each = Map.of("flush.messages", "1", "durability", "replicated");
 
-        assertThat(TopicConfigs.of(each, Map.of(), FeatureLevel.LATEST).durability()).isEqualTo(Durability.FLUSHED);
-        assertThat(TopicConfigs.of(Map.of(), each, FeatureLevel.LATEST).durability()).isEqualTo(Durability.FLUSHED);
-        assertThat(TopicConfigs.of(config("flush.messages=2"), each, FeatureLevel.LATEST).durability())
+        assertThat(TopicConfigs.of(each, Map.of(), FeatureLevel.LATEST).durability())
+                .isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(Map.of(), each, FeatureLevel.LATEST).durability())
+                .isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(config("flush.messages=2"), each, FeatureLevel.LATEST)
+                        .durability())
                 .isEqualTo(Durability.REPLICATED);
-        assertThat(TopicConfigs.of(config("durability=replicated"), each, FeatureLevel.LATEST).durability())
+        assertThat(TopicConfigs.of(config("durability=replicated"), each, FeatureLevel.LATEST)
+                        .durability())
                 .isEqualTo(Durability.REPLICATED);
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
-import io.tidemark.metadata.image.FeatureLevel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.image.FeatureLevel;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

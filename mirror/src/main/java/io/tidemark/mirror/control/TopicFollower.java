@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
-import io.tidemark.security.FairShare;
-import io.tidemark.metadata.control.PartitionShares;
-import io.tidemark.metadata.command.AddWithinShare;
-import io.tidemark.engine.request.admin.AdminBackend;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
@@ -11,10 +7,13 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_CONFIG;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_UNSPECIFIED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 
+import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.TopicStateRequests;
+import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.control.PartitionShares;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
@@ -32,6 +31,7 @@ import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.mirror.sync.internal.Predecessors;
 import io.tidemark.mirror.sync.internal.RetractionSync;
 import io.tidemark.mirror.sync.internal.TieredCopies;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.MirrorLink;

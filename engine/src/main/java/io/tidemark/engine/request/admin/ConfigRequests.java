@@ -124,9 +124,7 @@ public final class ConfigRequests {
 
     private void addImpliedDurability(List<ConfigEntry> levels, Map<String, String> overrides) {
         boolean isFlushed =
-                TopicConfigs.of(overrides, backend.metadata().image())
-                                .durability()
-                        == Durability.FLUSHED;
+                TopicConfigs.of(overrides, backend.metadata().image()).durability() == Durability.FLUSHED;
         if (isFlushed && !levels.get(0).getValue().equals("flushed")) {
             ConfigSource source = overrides.containsKey("flush.messages")
                     ? ConfigSource.CONFIG_SOURCE_TOPIC

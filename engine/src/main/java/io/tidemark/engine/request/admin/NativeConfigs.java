@@ -5,7 +5,6 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

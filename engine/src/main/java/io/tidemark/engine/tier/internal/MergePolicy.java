@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
-import io.tidemark.engine.log.RetainedSegment;
 
+import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.v1.TierExtent;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
-import io.tidemark.engine.log.RetainedSegment;
 
+import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExpiry;
@@ -196,8 +196,11 @@ public final class RootWriter {
                 .setEndOffset(endOffset())
                 .setSizeBytes(sizeBytes)
                 .setMaxTimestampMs(TierFormat.summary(extents).getMaxTimestampMs())
-                .setNewestMs(
-                        extents.stream().map(TierFormat::retained).mapToLong(RetainedSegment::newestMs).max().orElseThrow())
+                .setNewestMs(extents.stream()
+                        .map(TierFormat::retained)
+                        .mapToLong(RetainedSegment::newestMs)
+                        .max()
+                        .orElseThrow())
                 .setCompactedEndOffset(Math.max(old.getCompactedEndOffset(), compactedEndOffset));
         TierEpochs.write(old, localEpochs, content);
         TierRoot root = description.toBuilder()

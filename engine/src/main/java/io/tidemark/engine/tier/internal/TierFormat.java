@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
-import io.tidemark.engine.log.RetainedSegment;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierIndex;
 import io.tidemark.v1.TierRoot;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
-import io.tidemark.record.ArrivalStamp;
 
 import io.tidemark.engine.log.BatchTimes;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.log.internal.HiddenRecords;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.faults;
-import io.tidemark.metadata.control.TopicConfigs;
 
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.Prng;
@@ -17,6 +16,7 @@ import io.tidemark.metadata.command.ClusterCommand.ElectLeaders;
 import io.tidemark.metadata.command.ClusterCommand.ElectionKind;
 import io.tidemark.metadata.command.ClusterCommand.ReassignPartitions;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -61,7 +61,8 @@ public final class Operator {
             case LEAD -> lead(topic, fault);
             case MAINTENANCE -> new Maintenance(stage, this::submit).run(fault, topic, target());
             default -> {
-                boolean hasGrace = TopicConfigs.of(stage.quorum().image(), topic.topicId()).isSet(TopicConfigs.DELETE_GRACE_MS);
+                boolean hasGrace =
+                        TopicConfigs.of(stage.quorum().image(), topic.topicId()).isSet(TopicConfigs.DELETE_GRACE_MS);
                 // The default would outlast the run, so that no log would be deleted.
                 submit(new DeleteTopic(topic.topicId(), hasGrace ? null : 0L));
                 stage.world().after(fault.forMs() * 1000, null, World.FAULT, () -> createTopic(fault.a()));

@@ -111,7 +111,9 @@ final class KafkaProperties {
                 "ssl.protocol",
                 "ssl.enabled.protocols",
                 "ssl.cipher.suites");
-        settings.hint("remove it; records are fsynced before they are acknowledged, unless a topic has durability=replicated", "log.flush.");
+        settings.hint(
+                "remove it; records are fsynced before they are acknowledged, unless a topic has durability=replicated",
+                "log.flush.");
         Map.of(
                         "log.cleanup.policy", "cleanup.policy",
                         "log.cleaner.delete.retention.ms", "delete.retention.ms",

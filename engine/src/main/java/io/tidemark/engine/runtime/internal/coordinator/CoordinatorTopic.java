@@ -1,25 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.coordinator;
-import io.tidemark.metadata.control.ReplicaGrowth;
 
 import io.tidemark.metadata.client.MetadataClient;
-import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
-import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.control.ReplicaGrowth;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.PartitionImage;
-import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.SiteLayout;
-import io.tidemark.metadata.image.internal.Sites;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +98,8 @@ public final class CoordinatorTopic {
             return null;
         }
         List<ReplicaChange> changes = ReplicaGrowth.moves(image, topic, replicationFactor).stream()
-                .filter(move -> topic.partitions().get(move.partition().partition()).leader() == brokerId)
+                .filter(move ->
+                        topic.partitions().get(move.partition().partition()).leader() == brokerId)
                 .toList();
         if (changes.isEmpty()) {
             return null;

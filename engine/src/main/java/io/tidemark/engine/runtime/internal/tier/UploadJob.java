@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
-import io.tidemark.engine.tier.internal.TierFormat;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
@@ -10,6 +9,7 @@ import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.tier.internal.ObjectWriter;
 import io.tidemark.engine.tier.internal.RootWriter;
 import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierFormat;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.engine.tier.internal.TierTree;
