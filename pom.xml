@@ -106,8 +106,6 @@
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
     <all.test.checks>-Dtidemark.ci=true -Dio.netty.leakDetection.level=PARANOID</all.test.checks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- Left out of Javadoc. A wildcard after the first matches exactly one level. -->
-    <internal.packages>*.internal:*.internal.*:*.internal.*.*</internal.packages>
     <archive.skip>true</archive.skip>
     <notice.files>NOTICE*,LICENSE*,META-INF/*NOTICE*,META-INF/*LICENSE*,META-INF/license/*</notice.files>
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -305,7 +303,6 @@
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <sourcepath>src/main/java</sourcepath>
-          <excludePackageNames>${internal.packages}</excludePackageNames>
           <quiet>true</quiet>
           <notimestamp>true</notimestamp>
         </configuration>

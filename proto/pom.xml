@@ -44,7 +44,7 @@
         <configuration>
           <!-- Generated messages are seen, but neither linted nor documented: the .proto files document them. -->
           <sourcepath>src/main/java;${project.build.directory}/generated-sources/messages</sourcepath>
-          <excludePackageNames>io.tidemark.v1:${internal.packages}</excludePackageNames>
+          <excludePackageNames>io.tidemark.v1</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>

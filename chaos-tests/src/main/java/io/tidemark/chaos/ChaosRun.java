@@ -26,7 +26,7 @@ import io.tidemark.chaos.queue.QueueWorkload;
 import io.tidemark.chaos.report.ReportPage;
 import io.tidemark.chaos.report.RunFigures;
 import io.tidemark.chaos.report.Verdict;
-import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.Run;
 import io.tidemark.chaos.security.SecurityWorkload;
 import io.tidemark.chaos.transaction.TransactionWorkload;
 import io.tidemark.chaos.workload.HistoryRecorder;

@@ -2,8 +2,8 @@
 package io.tidemark.chaos;
 
 import io.tidemark.chaos.invariant.RunInvariant;
-import io.tidemark.chaos.runner.internal.Run;
-import io.tidemark.chaos.runner.internal.RunResult;
+import io.tidemark.chaos.runner.Run;
+import io.tidemark.chaos.runner.RunResult;
 import io.tidemark.chaos.security.SecurityWorkload;
 import io.tidemark.chaos.transaction.TransactionWorkload;
 import java.util.List;

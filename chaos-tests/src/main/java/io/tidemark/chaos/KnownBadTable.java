@@ -2,7 +2,7 @@
 package io.tidemark.chaos;
 
 import io.tidemark.chaos.mutation.Mutant;
-import io.tidemark.chaos.runner.internal.RunResult;
+import io.tidemark.chaos.runner.RunResult;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.chaos.history.History;
 import io.tidemark.chaos.history.RunRecord;
-import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.Runner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

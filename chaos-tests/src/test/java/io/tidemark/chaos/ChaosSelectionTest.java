@@ -3,7 +3,7 @@ package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.runner.internal.RealRuns;
+import io.tidemark.chaos.runner.RealRuns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

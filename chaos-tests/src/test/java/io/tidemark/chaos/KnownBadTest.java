@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.chaos.mutation.Mutant;
 import io.tidemark.chaos.process.Storage;
-import io.tidemark.chaos.runner.internal.Run;
-import io.tidemark.chaos.runner.internal.RunResult;
-import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.Run;
+import io.tidemark.chaos.runner.RunResult;
+import io.tidemark.chaos.runner.Runner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,14 +2,14 @@
 package io.tidemark.diagnostics;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.client.internal.CopyReports;
-import io.tidemark.internal.StoredTimes;
+import io.tidemark.client.admin.CopyReports;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.StoredTimes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

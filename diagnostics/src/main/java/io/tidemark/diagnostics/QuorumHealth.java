@@ -9,7 +9,7 @@ import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.QuorumVoter;
-import io.tidemark.wire.internal.VoterPaths;
+import io.tidemark.wire.VoterPaths;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

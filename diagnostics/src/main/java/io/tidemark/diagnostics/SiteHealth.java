@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
 
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.warning.Names;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

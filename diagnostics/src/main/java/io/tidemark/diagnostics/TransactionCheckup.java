@@ -3,12 +3,12 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionState;
+import io.tidemark.warning.Names;
 import io.tidemark.wire.ReservedNames;
 import java.time.Duration;
 import java.util.ArrayList;

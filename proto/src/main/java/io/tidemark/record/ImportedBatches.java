@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.record;
 
-import io.tidemark.internal.BatchGrowth;
 import java.nio.ByteBuffer;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;

@@ -22,24 +22,21 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
-import io.tidemark.engine.log.internal.TierBounds;
-import io.tidemark.engine.log.internal.TierInputs;
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
-import io.tidemark.internal.BatchGrowth;
-import io.tidemark.internal.ExponentialBackoff;
-import io.tidemark.internal.StoredTimes;
-import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.engine.log.TierBounds;
+import io.tidemark.engine.log.TierInputs;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.record.ArrivalStamp;
-import io.tidemark.text.internal.Names;
+import io.tidemark.warning.Names;
+import io.tidemark.wire.LogForks;
+import io.tidemark.wire.OffsetGaps;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.LogForks;
-import io.tidemark.wire.internal.OffsetGaps;
-import io.tidemark.wire.internal.RetractedSpans;
-import io.tidemark.wire.internal.RetractionParts;
-import io.tidemark.wire.internal.ShareStates;
-import io.tidemark.wire.internal.VoterPaths;
+import io.tidemark.wire.RetractedSpans;
+import io.tidemark.wire.RetractionParts;
+import io.tidemark.wire.ShareStates;
+import io.tidemark.wire.StoredTimes;
+import io.tidemark.wire.VoterPaths;
 import java.util.Map;
 import java.util.Set;
 
@@ -51,7 +48,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
                     "io.tidemark.config..",
                     "io.tidemark.rate..",
-                    "io.tidemark.client.transfer.internal..",
+                    "io.tidemark.client.transfer.follow..",
                     "io.tidemark.backup.capture..",
                     "io.tidemark.backup.catalog..",
                     "io.tidemark.backup.restore.plan..",
@@ -68,13 +65,7 @@ class ArchitectureTest {
                     "io.tidemark.metadata.recovery..",
                     "io.tidemark.mirror.sync..",
                     "io.tidemark.metadata.control..")
-            .or(belongToAnyOf(
-                    ShareStates.class,
-                    TierBounds.class,
-                    TierInputs.class,
-                    BatchGrowth.class,
-                    StoredTimes.class,
-                    ExponentialBackoff.class));
+            .or(belongToAnyOf(ShareStates.class, TierBounds.class, TierInputs.class, StoredTimes.class));
 
     @ArchTest
     static final ArchRule theRecordFormatSeesOnlyPlainJavaAndTheCodecs = classes()
@@ -82,13 +73,12 @@ class ArchitectureTest {
             .resideInAPackage("io.tidemark.record..")
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                            "io.tidemark.record..",
-                            "java..",
-                            "org.jspecify..",
-                            "net.jpountz..",
-                            "org.xerial.snappy..",
-                            "com.github.luben.zstd..")
-                    .or(equivalentTo(BatchGrowth.class)));
+                    "io.tidemark.record..",
+                    "java..",
+                    "org.jspecify..",
+                    "net.jpountz..",
+                    "org.xerial.snappy..",
+                    "com.github.luben.zstd.."));
 
     /** The runtime passes these to a replica, and they obey the replication core's rule. */
     private static final DescribedPredicate<JavaClass> TIER_INPUTS =
@@ -298,15 +288,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchTests nothingDependsOnTheLocale = ArchTests.in(LocaleRules.class);
 
-    /** The released codec must return every command as a {@link ClusterCommand}, including those that are not offered. */
     @ArchTest
     static final ArchRule packagesFormNoCycles = slices().matching("io.tidemark.(**)")
             .should()
             .beFreeOfCycles()
-            .ignoreDependency(resideInAPackage(GENERATED), alwaysTrue())
-            .ignoreDependency(
-                    resideInAPackage("io.tidemark.metadata.command.internal"),
-                    equivalentTo(ClusterCommand.Extension.class));
+            .ignoreDependency(resideInAPackage(GENERATED), alwaysTrue());
+
+    @ArchTest
+    static final ArchRule noPackageIsNamedInternal = noClasses().should().resideInAPackage("..internal..");
 
     @ArchTest
     static final ArchTests packageSizes = ArchTests.in(PackageRules.class);

@@ -4,8 +4,8 @@ package io.tidemark.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.diagnostics.FindingCode;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.warning.WarningCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +87,7 @@ class CodePagesTest {
 
     @Test
     void everyWarningCodeIsExplained() throws IOException {
-        List<MatchResult> parts = find(WARNING, "proto/src/main/java/io/tidemark/text/internal/WarningCode.java");
+        List<MatchResult> parts = find(WARNING, "proto/src/main/java/io/tidemark/warning/WarningCode.java");
         StringBuilder page = new StringBuilder(WARNINGS_INTRODUCTION);
         for (MatchResult part : parts) {
             page.append(

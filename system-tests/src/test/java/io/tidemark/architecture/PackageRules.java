@@ -20,8 +20,6 @@ final class PackageRules {
             "io.tidemark.chaos.backup",
             "io.tidemark.chaos.gray",
             "io.tidemark.chaos.tier",
-            "io.tidemark.console.record",
-            "io.tidemark.disk",
             "io.tidemark.engine.drill",
             "io.tidemark.engine.quota",
             "io.tidemark.engine.request.transaction",
@@ -42,8 +40,7 @@ final class PackageRules {
 
         assertThat(types.keySet())
                 .filteredOn(name -> types.get(name) < TYPES_MIN && !RELEASED.contains(name))
-                .as(
-                        "packages with one or two types; move those beside their users, or into an existing internal package")
+                .as("packages with one or two types; move those beside their users")
                 .isEmpty();
     }
 }

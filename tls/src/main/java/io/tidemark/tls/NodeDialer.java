@@ -2,7 +2,7 @@
 package io.tidemark.tls;
 
 import io.grpc.netty.NettyChannelBuilder;
-import io.tidemark.names.internal.PeerChannels;
+import io.tidemark.names.PeerChannels;
 import org.jspecify.annotations.Nullable;
 
 /** Opens gRPC channels from one node to another, with the node's transport security. */

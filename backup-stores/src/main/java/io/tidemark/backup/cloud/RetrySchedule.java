@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.cloud;
 
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.rate.ExponentialBackoff;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Decides whether and when one failing operation is tried again. Times count from its start. */

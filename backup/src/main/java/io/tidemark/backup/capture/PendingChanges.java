@@ -2,10 +2,10 @@
 package io.tidemark.backup.capture;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.PossibleLoss;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayList;
 import java.util.Collections;

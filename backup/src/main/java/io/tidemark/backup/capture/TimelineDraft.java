@@ -3,10 +3,10 @@ package io.tidemark.backup.capture;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.DoubtfulTimes;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.DoubtfulTimes;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.client.transfer.OffsetsLog;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.capture;
 
+import io.tidemark.backup.catalog.DoubtfulTimes;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.DoubtfulTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
-import io.tidemark.backup.catalog.internal.Fingerprint;
+import io.tidemark.backup.catalog.Fingerprint;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;

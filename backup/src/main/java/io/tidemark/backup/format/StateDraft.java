@@ -2,9 +2,9 @@
 package io.tidemark.backup.format;
 
 import io.tidemark.backup.catalog.MissedTopic;
+import io.tidemark.backup.catalog.MissedTopics;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
-import io.tidemark.backup.catalog.internal.MissedTopics;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

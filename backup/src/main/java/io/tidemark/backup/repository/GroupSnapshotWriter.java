@@ -8,7 +8,7 @@ import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Layout;
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.rate.ExponentialBackoff;
 import io.tidemark.record.RecordBatch;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@
 package io.tidemark.backup.repository;
 
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.Interlude;
 import io.tidemark.backup.catalog.Pack;
-import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayList;
 import java.util.HashSet;

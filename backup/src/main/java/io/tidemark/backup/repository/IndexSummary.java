@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.Interlude;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.Interlude;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@
 package io.tidemark.backup.repository;
 
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Interlude;
+import io.tidemark.backup.catalog.MergedGaps;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.Interlude;
-import io.tidemark.backup.catalog.internal.MergedGaps;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
 import java.util.ArrayList;

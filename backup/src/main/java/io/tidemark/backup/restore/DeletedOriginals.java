@@ -2,14 +2,14 @@
 package io.tidemark.backup.restore;
 
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicPlan;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.text.Times;
-import io.tidemark.text.internal.Names;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.Names;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;

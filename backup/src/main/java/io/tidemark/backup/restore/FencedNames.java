@@ -3,11 +3,11 @@ package io.tidemark.backup.restore;
 
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 
 /** Finds a name that a mirror link keeps from becoming writable. The cluster would refuse it only after the whole import. */

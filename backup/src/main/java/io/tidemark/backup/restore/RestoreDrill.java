@@ -2,22 +2,22 @@
 package io.tidemark.backup.restore;
 
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOwner;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TopicPlan;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.text.Times;
-import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.warning.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore;
 
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.restore.plan.TopicPlan;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.warning.StreamsState;
+import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore;
 
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.restore.plan.TopicPlan;
-import io.tidemark.backup.source.TopicIds;
-import io.tidemark.text.internal.Names;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.Names;
+import io.tidemark.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

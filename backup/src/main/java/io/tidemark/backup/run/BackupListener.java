@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
-import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.WarningSeverity;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.warning.Warnings;
 import java.util.stream.Stream;
 
 /** Receives a backup's events on the thread that runs it. */

@@ -6,7 +6,7 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.text.internal.WarningCode;
+import io.tidemark.warning.WarningCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

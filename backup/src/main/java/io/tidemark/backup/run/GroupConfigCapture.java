@@ -3,8 +3,8 @@ package io.tidemark.backup.run;
 
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.source.BackupSource;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.warning.WarningCode;
 import org.jspecify.annotations.Nullable;
 
 /** Saves the configs of groups whenever they differ from those that this run saved last. Not thread-safe. */

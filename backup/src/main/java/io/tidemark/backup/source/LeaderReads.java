@@ -2,6 +2,7 @@
 package io.tidemark.backup.source;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.source.BackupSource.Position;
 import io.tidemark.backup.source.BackupSource.Read;
@@ -11,7 +12,7 @@ import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.wire.internal.TransferReads;
+import io.tidemark.wire.TransferReads;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.model;
 
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.source.BackupSource;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;

@@ -4,8 +4,8 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.run.BackupOptions;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.v1.GroupPendingValue;
 import io.tidemark.v1.GroupProducerKey;
 import io.tidemark.v1.GroupRecordKey;

@@ -3,7 +3,7 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.backup.catalog.internal.MissedTopics;
+import io.tidemark.backup.catalog.MissedTopics;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupListener;

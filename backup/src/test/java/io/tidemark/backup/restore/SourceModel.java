@@ -4,12 +4,12 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.source.BackupSource;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;

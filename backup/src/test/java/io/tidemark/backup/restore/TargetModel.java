@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.restore.SourceModel.Log;
 import io.tidemark.backup.restore.SourceModel.View;
 import io.tidemark.backup.restore.plan.TargetState;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.ImportChunk;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupOptions;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;

@@ -8,7 +8,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;

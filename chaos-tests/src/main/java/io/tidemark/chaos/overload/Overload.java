@@ -3,9 +3,9 @@ package io.tidemark.chaos.overload;
 
 import io.tidemark.chaos.overload.shares.Protocol;
 import io.tidemark.chaos.overload.shares.ShareRun;
-import io.tidemark.chaos.runner.internal.Run;
-import io.tidemark.chaos.runner.internal.Runner;
-import io.tidemark.chaos.runner.internal.Workload;
+import io.tidemark.chaos.runner.Run;
+import io.tidemark.chaos.runner.Runner;
+import io.tidemark.chaos.runner.Workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

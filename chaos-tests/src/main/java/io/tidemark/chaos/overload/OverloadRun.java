@@ -5,7 +5,7 @@ import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.LoopbackNetwork;
 import io.tidemark.chaos.process.MetadataStreams;
 import io.tidemark.chaos.process.ProcessCluster;
-import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.Run;
 import io.tidemark.chaos.soak.FencingCount;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.chaos.process.ProcessCluster;
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.rate.ExponentialBackoff;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

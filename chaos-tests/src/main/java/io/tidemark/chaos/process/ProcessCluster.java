@@ -11,7 +11,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;

@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.queue.Delivery.Job;
-import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.Run;
 import io.tidemark.chaos.workload.KafkaConfigs;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;

@@ -7,7 +7,7 @@ import io.tidemark.chaos.workload.KafkaConfigs;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
-import io.tidemark.metadata.image.internal.Lifetimes;
+import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.TopicListing;
 import java.io.IOException;

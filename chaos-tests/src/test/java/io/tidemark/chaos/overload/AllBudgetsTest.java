@@ -2,7 +2,7 @@
 package io.tidemark.chaos.overload;
 
 import io.netty.util.ResourceLeakDetector;
-import io.tidemark.chaos.runner.internal.RealRuns;
+import io.tidemark.chaos.runner.RealRuns;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.overload;
 
-import io.tidemark.chaos.runner.internal.RealRuns;
-import io.tidemark.chaos.runner.internal.Runner;
-import io.tidemark.chaos.runner.internal.Workload;
+import io.tidemark.chaos.runner.RealRuns;
+import io.tidemark.chaos.runner.Runner;
+import io.tidemark.chaos.runner.Workload;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.tier;
 
-import io.tidemark.chaos.runner.internal.RealRuns;
+import io.tidemark.chaos.runner.RealRuns;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

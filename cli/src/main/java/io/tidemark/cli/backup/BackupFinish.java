@@ -11,7 +11,7 @@ import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.text.internal.Names;
+import io.tidemark.warning.Names;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Json;
-import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.engine.transport.http.HttpEndpoint;
 import io.tidemark.text.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -3,9 +3,9 @@ package io.tidemark.cli.backup;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;

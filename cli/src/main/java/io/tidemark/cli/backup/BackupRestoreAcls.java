@@ -13,7 +13,7 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.security.Acls;
 import io.tidemark.v1.Acl;
-import io.tidemark.wire.internal.Administrators;
+import io.tidemark.wire.Administrators;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

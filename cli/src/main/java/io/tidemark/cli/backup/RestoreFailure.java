@@ -5,8 +5,8 @@ import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 
 /** The JSON of a restore or drill that has ended with an exception. */

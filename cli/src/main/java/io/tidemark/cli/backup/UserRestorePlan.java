@@ -4,7 +4,7 @@ package io.tidemark.cli.backup;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.UserRecord;
-import io.tidemark.wire.internal.Administrators;
+import io.tidemark.wire.Administrators;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

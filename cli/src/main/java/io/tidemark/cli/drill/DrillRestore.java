@@ -2,6 +2,7 @@
 package io.tidemark.cli.drill;
 
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.RestoreDrill;
 import io.tidemark.backup.restore.RestoreTarget;
@@ -10,7 +11,6 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.source.ClusterSource;
-import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.cli.backup.BackupText;

@@ -11,7 +11,7 @@ import io.tidemark.diagnostics.TopicSafety.Answer;
 import io.tidemark.diagnostics.TopicSafety.DrillTimes;
 import io.tidemark.diagnostics.TopicSafety.Point;
 import io.tidemark.diagnostics.TopicSafety.Verdict;
-import io.tidemark.text.internal.Names;
+import io.tidemark.warning.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

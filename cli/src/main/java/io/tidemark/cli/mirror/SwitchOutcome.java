@@ -5,14 +5,14 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
-import io.tidemark.text.internal.MirrorWarnings;
-import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.MirrorWarnings;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.warning.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.SiteLayout;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionOutcome;

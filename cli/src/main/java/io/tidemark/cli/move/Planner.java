@@ -5,7 +5,7 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.metadata.control.balance.Balancer;
 import io.tidemark.metadata.control.balance.ReplicaSet;
-import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.SiteLayout;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;

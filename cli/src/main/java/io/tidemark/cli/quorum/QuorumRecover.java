@@ -11,7 +11,7 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.engine.broker.OfflineVoter;
 import io.tidemark.engine.broker.StartupException;
 import io.tidemark.metadata.ratis.QuorumRebuild;
-import io.tidemark.text.internal.Names;
+import io.tidemark.warning.Names;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -2,8 +2,8 @@
 package io.tidemark.cli.record;
 
 import io.tidemark.client.consumer.ConsumerRecord;
-import io.tidemark.console.schema.internal.Decoding;
-import io.tidemark.console.schema.internal.RecordDecoder;
+import io.tidemark.console.schema.Decoding;
+import io.tidemark.console.schema.RecordDecoder;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;

@@ -3,7 +3,7 @@ package io.tidemark.cli.record;
 
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.client.consumer.ConsumerRecord;
-import io.tidemark.console.schema.internal.Decoding;
+import io.tidemark.console.schema.Decoding;
 import io.tidemark.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;

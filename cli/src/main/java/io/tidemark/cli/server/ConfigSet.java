@@ -11,7 +11,7 @@ import io.tidemark.cli.topic.CleanupPlan;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.metadata.control.ReplicationThrottles;
-import io.tidemark.metadata.control.internal.StoredLimits;
+import io.tidemark.metadata.control.StoredLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

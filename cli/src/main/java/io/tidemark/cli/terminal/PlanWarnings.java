@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.terminal;
 
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.Warnings;
 import java.util.List;
 import java.util.Locale;
 

@@ -2,7 +2,7 @@
 package io.tidemark.cli.terminal;
 
 import io.tidemark.client.security.SecretFile;
-import io.tidemark.console.schema.internal.RecordDecoder;
+import io.tidemark.console.schema.RecordDecoder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

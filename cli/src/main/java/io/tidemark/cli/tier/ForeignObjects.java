@@ -3,9 +3,9 @@ package io.tidemark.cli.tier;
 
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.warning.Names;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
-import io.tidemark.client.internal.TierClient;
+import io.tidemark.client.admin.TierClient;
 import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.InitTierRequest;
 import io.tidemark.v1.InitTierResponse;

@@ -8,7 +8,7 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.internal.TierClient;
+import io.tidemark.client.admin.TierClient;
 import io.tidemark.metadata.image.Uuids;
 import java.util.Comparator;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.topic.TopicText;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.internal.TierClient;
+import io.tidemark.client.admin.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.CreateTopicRequest;

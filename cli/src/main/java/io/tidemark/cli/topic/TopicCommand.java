@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.topic;
 
-import io.tidemark.cli.retraction.internal.TopicReinstate;
-import io.tidemark.cli.retraction.internal.TopicRetract;
-import io.tidemark.cli.retraction.internal.TopicRetractions;
-import io.tidemark.cli.retraction.internal.TopicRevert;
+import io.tidemark.cli.retraction.TopicReinstate;
+import io.tidemark.cli.retraction.TopicRetract;
+import io.tidemark.cli.retraction.TopicRetractions;
+import io.tidemark.cli.retraction.TopicRevert;
 import io.tidemark.cli.terminal.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -4,7 +4,7 @@ package io.tidemark.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.run.BackupProgress;
-import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.engine.transport.http.HttpEndpoint;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;

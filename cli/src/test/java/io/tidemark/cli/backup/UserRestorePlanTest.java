@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.ScramVerifier;
 import io.tidemark.v1.UserRecord;
-import io.tidemark.wire.internal.Administrators;
+import io.tidemark.wire.Administrators;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -11,13 +11,13 @@ import io.tidemark.cli.NetworkClients;
 import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
-import io.tidemark.text.internal.MirrorWarnings;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorTail;
+import io.tidemark.warning.MirrorWarnings;
+import io.tidemark.warning.WarningCode;
 import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 

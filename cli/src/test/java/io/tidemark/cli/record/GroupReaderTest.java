@@ -11,7 +11,7 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.console.schema.internal.RecordDecoder;
+import io.tidemark.console.schema.RecordDecoder;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

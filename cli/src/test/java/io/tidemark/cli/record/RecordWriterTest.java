@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import io.tidemark.client.Header;
 import io.tidemark.client.consumer.ConsumerRecord;
-import io.tidemark.console.schema.internal.RecordDecoder;
+import io.tidemark.console.schema.RecordDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;

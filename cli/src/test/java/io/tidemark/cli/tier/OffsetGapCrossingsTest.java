@@ -8,7 +8,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Acknowledgement;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.consumer.ShareRecord;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.tidemark.cli.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierFormat;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierFormat;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRoot;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.tidemark.cli.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.TierKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

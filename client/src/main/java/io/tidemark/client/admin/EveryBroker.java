@@ -3,7 +3,6 @@ package io.tidemark.client.admin;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.internal.RegisteredBrokers;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Question;
 import io.tidemark.client.metadata.CallFault;

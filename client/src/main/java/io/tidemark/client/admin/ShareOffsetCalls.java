@@ -5,7 +5,7 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.consumer.CoordinatorCalls;
 import io.tidemark.client.metadata.AnyNodeCalls;
-import io.tidemark.client.transfer.internal.CommitChunks;
+import io.tidemark.client.transfer.follow.CommitChunks;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ErrorCode;

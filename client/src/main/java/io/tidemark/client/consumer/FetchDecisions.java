@@ -14,7 +14,7 @@ import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.LogFork;
 import io.tidemark.wire.FieldBytes;
-import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.LogForks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

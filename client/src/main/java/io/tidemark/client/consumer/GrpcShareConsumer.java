@@ -2,9 +2,9 @@
 package io.tidemark.client.consumer;
 
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.consumer.internal.share.AssignedPartition;
-import io.tidemark.client.consumer.internal.share.ShareDelivery;
-import io.tidemark.client.consumer.internal.share.ShareFetcher;
+import io.tidemark.client.consumer.share.AssignedPartition;
+import io.tidemark.client.consumer.share.ShareDelivery;
+import io.tidemark.client.consumer.share.ShareFetcher;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;

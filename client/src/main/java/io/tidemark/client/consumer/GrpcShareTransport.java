@@ -4,7 +4,7 @@ package io.tidemark.client.consumer;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.consumer.internal.share.ShareTransport;
+import io.tidemark.client.consumer.share.ShareTransport;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.Lane;

@@ -3,7 +3,7 @@ package io.tidemark.client.consumer;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.consumer.internal.share.ShareFailures;
+import io.tidemark.client.consumer.share.ShareFailures;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;

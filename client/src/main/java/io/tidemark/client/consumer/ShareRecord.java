@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.consumer;
 
-import io.tidemark.client.consumer.internal.share.ShareDelivery;
+import io.tidemark.client.consumer.share.ShareDelivery;
 
 /** One delivery of a record to a {@link ShareConsumer}. */
 public final class ShareRecord {

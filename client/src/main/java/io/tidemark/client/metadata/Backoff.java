@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.rate.ExponentialBackoff;
 
 /** Exponential backoff: each pause is twice as long as the previous one. Not thread-safe. */
 public final class Backoff {

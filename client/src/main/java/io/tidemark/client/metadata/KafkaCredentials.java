@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
-import io.tidemark.text.internal.JaasEntry;
-import io.tidemark.text.internal.KeytabEntry;
+import io.tidemark.text.JaasEntry;
+import io.tidemark.text.KeytabEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -5,8 +5,6 @@ import io.tidemark.client.Header;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.internal.FailureRelay;
-import io.tidemark.client.internal.IdentifiedProducer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;

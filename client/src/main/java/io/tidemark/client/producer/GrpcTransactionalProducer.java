@@ -6,8 +6,6 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.ConsumerGroupMetadata;
 import io.tidemark.client.consumer.OffsetAndMetadata;
-import io.tidemark.client.internal.EncodingProducer;
-import io.tidemark.client.internal.FailureRelay;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.MonotonicClock;

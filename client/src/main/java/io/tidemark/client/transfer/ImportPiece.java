@@ -3,7 +3,7 @@ package io.tidemark.client.transfer;
 
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
-import io.tidemark.wire.internal.ImportSplitter;
+import io.tidemark.wire.ImportSplitter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -20,7 +20,7 @@ import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.wire.AliasingMarshaller;
 import io.tidemark.wire.FieldBytes;
-import io.tidemark.wire.internal.TransferReads;
+import io.tidemark.wire.TransferReads;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.TransferInfo;
-import io.tidemark.wire.internal.TransferReads;
+import io.tidemark.wire.TransferReads;
 import java.util.OptionalLong;
 
 /**

@@ -16,7 +16,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupMember;
 import io.tidemark.v1.TransactionInfo;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.tidemark.console.view;
 
 import io.tidemark.console.http.Query;
 import io.tidemark.v1.Retraction;
-import io.tidemark.wire.internal.RetractedSpans;
+import io.tidemark.wire.RetractedSpans;
 import java.util.Comparator;
 import java.util.List;
 

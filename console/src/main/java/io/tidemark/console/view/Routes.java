@@ -2,8 +2,8 @@
 package io.tidemark.console.view;
 
 import io.tidemark.console.http.Query;
-import io.tidemark.console.record.internal.RecordRoutes;
-import io.tidemark.console.schema.internal.RecordDecoder;
+import io.tidemark.console.record.RecordRoutes;
+import io.tidemark.console.schema.RecordDecoder;
 import io.tidemark.console.source.Cached;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.Topology;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.health.DiskProbe;
 import io.tidemark.engine.health.HealthChecks;
 import io.tidemark.engine.health.NetworkLag;

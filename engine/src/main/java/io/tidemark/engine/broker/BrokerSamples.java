@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.LogRange;
 import io.tidemark.engine.monitor.GroupSamples;
 import io.tidemark.engine.monitor.LagQueries;
 import io.tidemark.engine.monitor.LagReader;
-import io.tidemark.engine.monitor.internal.ShareSamples;
+import io.tidemark.engine.monitor.ShareSamples;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.RequestContext;
-import io.tidemark.engine.request.internal.share.ShareRequests;
-import io.tidemark.engine.request.internal.share.ShareSample;
-import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.request.share.ShareRequests;
+import io.tidemark.engine.request.share.ShareSample;
 import io.tidemark.engine.runtime.ReplicaSurvey;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.engine.transport.LagClient;
 import io.tidemark.engine.transport.LagService;
 import io.tidemark.metadata.client.MetadataClient;

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.ProduceRequests;
-import io.tidemark.engine.request.admin.internal.DeadLetterTopicCreation;
-import io.tidemark.engine.request.internal.share.MetadataBarrier;
-import io.tidemark.engine.request.internal.share.ShareParts;
-import io.tidemark.engine.request.internal.share.ShareRequests;
-import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.request.admin.DeadLetterTopicCreation;
+import io.tidemark.engine.request.share.MetadataBarrier;
+import io.tidemark.engine.request.share.ShareParts;
+import io.tidemark.engine.request.share.ShareRequests;
 import io.tidemark.engine.runtime.NamedThreads;
-import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
+import io.tidemark.engine.runtime.coordinator.CoordinatorThread;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.engine.transport.TransactionPeerClient;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

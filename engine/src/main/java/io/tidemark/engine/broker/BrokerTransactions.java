@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.monitor.TransactionSamples;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.PartitionTransactions;
-import io.tidemark.engine.request.internal.commit.CommitChecks;
-import io.tidemark.engine.request.internal.share.ShareRequests;
+import io.tidemark.engine.request.commit.CommitChecks;
+import io.tidemark.engine.request.share.ShareRequests;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.ProducerIds;
-import io.tidemark.engine.runtime.TransactionHost;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
+import io.tidemark.engine.runtime.coordinator.TransactionHost;
 import io.tidemark.engine.transport.TransactionPeerClient;
 import io.tidemark.engine.transport.TransactionPeerService;
 import java.util.concurrent.ExecutionException;

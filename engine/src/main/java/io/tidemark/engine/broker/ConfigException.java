@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.InvalidConfig;
-import io.tidemark.engine.broker.internal.config.Placeholders;
+import io.tidemark.engine.broker.config.InvalidConfig;
+import io.tidemark.engine.broker.config.Placeholders;
 
 /** The configuration cannot be used. The message has one line per problem, which names the key and says what to do. */
 public final class ConfigException extends Exception {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.FileFaults;
 import io.tidemark.disk.PrivatePaths;
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.internal.FileFaults;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import java.io.IOException;

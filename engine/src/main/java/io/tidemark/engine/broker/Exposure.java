@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.ConfigType;
-import io.tidemark.engine.broker.internal.config.ListenerConfig;
-import io.tidemark.engine.broker.internal.config.NodeValues;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigType;
+import io.tidemark.engine.broker.config.ListenerConfig;
+import io.tidemark.engine.broker.config.NodeValues;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.v1.AuthorizationMode;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.ConfigType;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigType;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.Endpoint;
 import java.util.Objects;

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.LimitsInForce;
+import io.tidemark.disk.FileFaults;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.LimitsInForce;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.memory.ThreadCounts;
-import io.tidemark.engine.observe.HttpEndpoint;
-import io.tidemark.engine.observe.HttpPage;
-import io.tidemark.engine.observe.TlsMetrics;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.FatalListener;
@@ -20,10 +18,11 @@ import io.tidemark.engine.transport.ErrorCounter;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.engine.transport.NodeService;
+import io.tidemark.engine.transport.http.HttpEndpoint;
+import io.tidemark.engine.transport.http.HttpPage;
 import io.tidemark.engine.transport.login.HttpRoutes;
 import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.engine.transport.login.SecureHttpEndpoint;
-import io.tidemark.internal.FileFaults;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.HealthGrade;

@@ -2,7 +2,7 @@
 package io.tidemark.engine.broker;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Authorizer;

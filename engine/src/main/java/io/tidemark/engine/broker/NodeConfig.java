@@ -2,14 +2,14 @@
 package io.tidemark.engine.broker;
 
 import io.tidemark.config.Setting;
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.ConfigSources;
-import io.tidemark.engine.broker.internal.config.ConfigType;
-import io.tidemark.engine.broker.internal.config.IgnoredVariables;
-import io.tidemark.engine.broker.internal.config.InvalidConfig;
-import io.tidemark.engine.broker.internal.config.ListenerAddress;
-import io.tidemark.engine.broker.internal.config.ListenerOverrides;
-import io.tidemark.engine.broker.internal.config.NodeValues;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigSources;
+import io.tidemark.engine.broker.config.ConfigType;
+import io.tidemark.engine.broker.config.IgnoredVariables;
+import io.tidemark.engine.broker.config.InvalidConfig;
+import io.tidemark.engine.broker.config.ListenerAddress;
+import io.tidemark.engine.broker.config.ListenerOverrides;
+import io.tidemark.engine.broker.config.NodeValues;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.replication.ReplicationConfig;

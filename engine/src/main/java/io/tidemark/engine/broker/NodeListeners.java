@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.ListenerConfig;
-import io.tidemark.engine.broker.internal.config.SecurityProtocol;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.ListenerConfig;
+import io.tidemark.engine.broker.config.SecurityProtocol;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.engine.transport.connection.ClientListener;

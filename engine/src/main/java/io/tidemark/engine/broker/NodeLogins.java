@@ -2,12 +2,12 @@
 package io.tidemark.engine.broker;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.security.internal.kerberos.KerberosService;
+import io.tidemark.engine.security.kerberos.KerberosService;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.RecordedLogins;
 import io.tidemark.engine.security.login.StoredUsers;

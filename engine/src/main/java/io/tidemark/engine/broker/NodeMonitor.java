@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.disk.Descriptors;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.monitor.ClusterSamples;
 import io.tidemark.engine.monitor.InSyncProbe;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.internal.Descriptors;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.image.ClusterImage;

@@ -5,7 +5,7 @@ import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.names.internal.PeerAddresses;
+import io.tidemark.names.PeerAddresses;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;

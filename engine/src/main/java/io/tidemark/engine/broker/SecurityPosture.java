@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.ListenerConfig;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.ListenerConfig;
 import io.tidemark.tls.CertificateExpiry;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.AuthorizationMode;

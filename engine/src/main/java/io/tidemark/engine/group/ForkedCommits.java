@@ -3,7 +3,7 @@ package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.LogFork;
-import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.LogForks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;

@@ -4,7 +4,7 @@ package io.tidemark.engine.group;
 import io.tidemark.engine.group.GroupEffect.Answer;
 import io.tidemark.engine.group.GroupEffect.Append;
 import io.tidemark.engine.group.GroupReply.Failed;
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

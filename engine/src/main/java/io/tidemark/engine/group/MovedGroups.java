@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.SiteMoves;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

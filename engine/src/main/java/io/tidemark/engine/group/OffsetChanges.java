@@ -5,7 +5,7 @@ import io.tidemark.engine.group.GroupReply.Done;
 import io.tidemark.engine.group.GroupReply.PerPartition;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ShareState;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

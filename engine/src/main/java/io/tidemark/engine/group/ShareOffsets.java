@@ -4,7 +4,7 @@ package io.tidemark.engine.group;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.ShareStateCall;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

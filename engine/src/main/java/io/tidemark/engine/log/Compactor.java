@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;

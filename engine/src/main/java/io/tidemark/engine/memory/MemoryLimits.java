@@ -2,7 +2,6 @@
 package io.tidemark.engine.memory;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.record.BatchRecords;
 import java.lang.management.ManagementFactory;
 

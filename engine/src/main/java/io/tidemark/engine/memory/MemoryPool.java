@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory;
 
-import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
 import java.util.List;
 import java.util.function.BiFunction;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.monitor;
 
-import io.tidemark.internal.StoredTimes;
+import io.tidemark.wire.StoredTimes;
 
 /** Ages of stored times, as metrics report them. */
 final class Ages {

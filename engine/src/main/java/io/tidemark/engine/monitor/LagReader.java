@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.monitor;
 
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
-import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
@@ -11,7 +11,6 @@ import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.ReplicaSurvey.LedLog;
-import io.tidemark.internal.StoredTimes;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.CommitTimes;
@@ -20,6 +19,7 @@ import io.tidemark.v1.LagQuery;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.ReadLagResponse;
+import io.tidemark.wire.StoredTimes;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

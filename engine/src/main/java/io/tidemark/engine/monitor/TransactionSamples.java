@@ -3,7 +3,7 @@ package io.tidemark.engine.monitor;
 
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.observe.Samples;
-import io.tidemark.engine.runtime.TransactionCounts;
+import io.tidemark.engine.runtime.coordinator.TransactionCounts;
 import io.tidemark.engine.transaction.TransactionBudget;
 import io.tidemark.engine.transaction.Transactions;
 import io.tidemark.v1.TransactionRecord;

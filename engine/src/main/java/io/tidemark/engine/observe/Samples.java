@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
-import io.tidemark.text.internal.Family;
+import io.tidemark.text.Family;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;

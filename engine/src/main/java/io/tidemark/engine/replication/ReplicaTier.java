@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
-import io.tidemark.engine.log.internal.TierBounds;
-import io.tidemark.engine.log.internal.TierInputs;
+import io.tidemark.engine.log.TierBounds;
+import io.tidemark.engine.log.TierInputs;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

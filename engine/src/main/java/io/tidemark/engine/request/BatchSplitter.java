@@ -3,7 +3,7 @@ package io.tidemark.engine.request;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.tidemark.engine.log.internal.HiddenRecords;
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.Batches;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.engine.quota.ByteAccounts;
 import io.tidemark.engine.quota.DelayQueues;
 import io.tidemark.engine.runtime.Clock;

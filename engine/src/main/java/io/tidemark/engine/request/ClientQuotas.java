@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.memory.Budget;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.runtime.Clock;

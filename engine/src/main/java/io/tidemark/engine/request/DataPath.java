@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.log.internal.HiddenRecords;
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.runtime.PartitionDirectory;
-import io.tidemark.engine.runtime.internal.read.RetractionIndex;
+import io.tidemark.engine.runtime.read.RetractionIndex;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.concurrent.Executor;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.MappedReads;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.HiddenRecords;
-import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -13,9 +13,9 @@ import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
-import io.tidemark.engine.runtime.internal.read.HidingReply;
-import io.tidemark.engine.runtime.internal.tier.TierRead;
-import io.tidemark.engine.runtime.internal.tier.TierReply;
+import io.tidemark.engine.runtime.read.HidingReply;
+import io.tidemark.engine.runtime.tier.TierRead;
+import io.tidemark.engine.runtime.tier.TierReply;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;

@@ -2,7 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.internal.BatchGrowth;
+import io.tidemark.record.BatchGrowth;
 import io.tidemark.v1.FetchedPartition;
 import java.util.ArrayList;
 import java.util.List;

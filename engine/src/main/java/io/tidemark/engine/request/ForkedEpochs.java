@@ -6,7 +6,7 @@ import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.TopicState;
-import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.LogForks;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.internal.BatchGrowth;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.BatchGrowth;
 import io.tidemark.record.ImportedBatches;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;

@@ -2,7 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorRedirect;
 import java.util.Objects;

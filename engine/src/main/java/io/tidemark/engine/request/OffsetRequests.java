@@ -2,7 +2,7 @@
 package io.tidemark.engine.request;
 
 import com.google.protobuf.MessageLite;
-import io.tidemark.engine.log.internal.HiddenRecords;
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.EpochHistory;
@@ -14,9 +14,9 @@ import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.OffsetReply;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.Rejection;
-import io.tidemark.engine.runtime.internal.read.HidingReply;
-import io.tidemark.engine.runtime.internal.tier.TierRead;
-import io.tidemark.engine.runtime.internal.tier.TierReply;
+import io.tidemark.engine.runtime.read.HidingReply;
+import io.tidemark.engine.runtime.tier.TierRead;
+import io.tidemark.engine.runtime.tier.TierReply;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DeleteRecordsPartition;

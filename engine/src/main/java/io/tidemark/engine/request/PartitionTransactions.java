@@ -11,7 +11,7 @@ import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
-import io.tidemark.engine.runtime.internal.coordinator.SentMarkers;
+import io.tidemark.engine.runtime.coordinator.SentMarkers;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;

@@ -3,8 +3,8 @@ package io.tidemark.engine.request;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.internal.BatchGrowth;
 import io.tidemark.record.BatchFault;
+import io.tidemark.record.BatchGrowth;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Batches;
 import io.tidemark.record.CorruptBatchException;

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.runtime.OffsetsTopic;
-import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.TransactionTopic;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.Failovers;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Retractions;
+import io.tidemark.metadata.image.SiteMoves;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.ControllerTerms;
-import io.tidemark.metadata.image.internal.Failovers;
-import io.tidemark.metadata.image.internal.Retractions;
-import io.tidemark.metadata.image.internal.SiteMoves;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveryGaps;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
@@ -25,7 +25,7 @@ import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.RetractionParts;
+import io.tidemark.wire.RetractionParts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

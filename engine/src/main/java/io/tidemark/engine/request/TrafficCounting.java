@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.memory.internal.TopicTraffic;
-import io.tidemark.engine.memory.internal.TopicTraffic.Kind;
+import io.tidemark.engine.memory.TopicTraffic;
+import io.tidemark.engine.memory.TopicTraffic.Kind;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.RecordBatch;

@@ -10,7 +10,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.AbortedTransaction;
 import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TransferInfo;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;

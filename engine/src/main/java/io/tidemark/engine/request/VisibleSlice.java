@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
-import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;

@@ -2,8 +2,8 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.MappedReads;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.CorruptBatchException;

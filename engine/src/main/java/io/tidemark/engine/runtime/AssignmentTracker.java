@@ -2,7 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.observe.EngineMetrics;
-import io.tidemark.engine.runtime.internal.replica.Assignments;
+import io.tidemark.engine.runtime.replica.Assignments;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
@@ -10,8 +10,8 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierRecord;
 import java.util.Objects;
 import java.util.UUID;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.DigestTable;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.DigestTable;
-import io.tidemark.engine.log.internal.RecordDigest;
-import io.tidemark.engine.log.internal.RecordDigest.Match;
+import io.tidemark.engine.log.RecordDigest;
+import io.tidemark.engine.log.RecordDigest.Match;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ReplicaError;
-import io.tidemark.engine.runtime.internal.read.TruncationCounter;
+import io.tidemark.engine.runtime.read.TruncationCounter;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.runtime.internal.tier.TierJob;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.Head;
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierKey;
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.engine.runtime.tier.TierJob;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.Head;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierKey;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.ControllerTerms;
-import io.tidemark.metadata.image.internal.Retractions;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.ControllerTerms;
+import io.tidemark.metadata.image.Retractions;
+import io.tidemark.metadata.image.Tiers;
+import io.tidemark.rate.ExponentialBackoff;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TierContent;
-import io.tidemark.wire.internal.RetractionParts;
+import io.tidemark.wire.RetractionParts;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;

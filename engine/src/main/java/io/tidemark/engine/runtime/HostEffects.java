@@ -7,7 +7,7 @@ import io.tidemark.engine.replication.EffectHandler;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.internal.read.ReaderCut;
+import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;

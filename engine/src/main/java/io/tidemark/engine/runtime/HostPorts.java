@@ -3,9 +3,9 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.observe.EngineMetrics;
-import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
-import io.tidemark.engine.runtime.internal.replica.Isolation;
-import io.tidemark.engine.runtime.internal.replica.LogEndReports;
+import io.tidemark.engine.runtime.replica.DamagedReplicas;
+import io.tidemark.engine.runtime.replica.Isolation;
+import io.tidemark.engine.runtime.replica.LogEndReports;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -2,16 +2,16 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.TierBounds;
-import io.tidemark.engine.log.internal.TierInputs;
+import io.tidemark.engine.log.TierBounds;
+import io.tidemark.engine.log.TierInputs;
 import io.tidemark.engine.replication.Effects;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.StoredCopy;
-import io.tidemark.engine.tier.internal.TierEpochs;
-import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.StoredCopy;
+import io.tidemark.engine.tier.TierEpochs;
+import io.tidemark.engine.tier.TierPolicy;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.runtime.internal.tier.TierJob;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.StoredCopy;
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierPolicy;
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.engine.runtime.tier.TierJob;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.StoredCopy;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierPolicy;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.rate.ExponentialBackoff;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import java.util.Objects;

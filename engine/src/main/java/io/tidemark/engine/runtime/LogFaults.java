@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.Shortage;
 import io.tidemark.engine.replication.ReplicaError;
-import io.tidemark.internal.FileFaults;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -4,7 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.Shortage;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.RecoveredLog;

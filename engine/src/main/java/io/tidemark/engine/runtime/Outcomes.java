@@ -3,7 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogSlice;
-import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.log.MappedReads;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.CorruptBatchException;

@@ -1,31 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.HiddenRecords;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.Shortage;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
-import io.tidemark.engine.runtime.internal.read.RetractionIndex;
-import io.tidemark.engine.runtime.internal.read.ServedOffsets;
-import io.tidemark.engine.runtime.internal.replica.Isolation;
-import io.tidemark.engine.runtime.internal.replica.LogRepairs;
-import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
-import io.tidemark.engine.runtime.internal.replica.Withdrawal;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.TierPolicy;
-import io.tidemark.internal.FileFaults;
+import io.tidemark.engine.runtime.read.RetractionIndex;
+import io.tidemark.engine.runtime.read.ServedOffsets;
+import io.tidemark.engine.runtime.replica.Isolation;
+import io.tidemark.engine.runtime.replica.LogRepairs;
+import io.tidemark.engine.runtime.replica.RemovedReplicas;
+import io.tidemark.engine.runtime.replica.Withdrawal;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.TierPolicy;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -386,7 +386,7 @@ public final class PartitionDirectory {
     }
 
     /** Whether the {@code FullDiskRules} apply. */
-    boolean isFullForCoordinators() {
+    public boolean isFullForCoordinators() {
         return logs.isFullForCoordinators();
     }
 

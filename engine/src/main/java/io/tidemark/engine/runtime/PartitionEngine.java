@@ -2,17 +2,17 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.health.Progress;
+import io.tidemark.engine.log.LogRepair;
 import io.tidemark.engine.log.LogStore;
-import io.tidemark.engine.log.internal.LogRepair;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.ReplicationConfig;
-import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
-import io.tidemark.engine.runtime.internal.replica.LogEndReports;
-import io.tidemark.engine.runtime.internal.replica.LogRepairs;
-import io.tidemark.engine.runtime.internal.replica.LostRecords;
-import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
-import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.runtime.replica.DamagedReplicas;
+import io.tidemark.engine.runtime.replica.LogEndReports;
+import io.tidemark.engine.runtime.replica.LogRepairs;
+import io.tidemark.engine.runtime.replica.LostRecords;
+import io.tidemark.engine.runtime.replica.RemovedReplicas;
+import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;

@@ -19,7 +19,7 @@ import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicaTransactions;
-import io.tidemark.engine.runtime.internal.read.ReaderCut;
+import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;

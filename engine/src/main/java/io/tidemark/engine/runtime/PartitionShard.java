@@ -3,9 +3,9 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.health.Progress;
 import io.tidemark.engine.health.StepCounter;
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.metadata.image.PartitionKey;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.DigestTable;
 import io.tidemark.engine.log.LogFold;
-import io.tidemark.engine.log.internal.DigestTable;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.engine.replication.ProducerTransaction;
-import io.tidemark.engine.runtime.internal.replica.SavedTransactions;
+import io.tidemark.engine.runtime.replica.SavedTransactions;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;

@@ -49,7 +49,7 @@ public final class ProducerIds {
     }
 
     /** The next id, or -1 until a block has arrived. */
-    long poll() {
+    public long poll() {
         long id;
         synchronized (this) {
             id = blockStarts.isEmpty() ? -1 : take().firstProducerId();

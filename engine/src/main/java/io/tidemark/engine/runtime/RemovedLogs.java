@@ -2,16 +2,16 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.Shortage;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicationConfig;
-import io.tidemark.engine.runtime.internal.replica.LogRepairs.Remaining;
-import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
-import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.runtime.replica.LogRepairs.Remaining;
+import io.tidemark.engine.runtime.replica.RemovedReplicas;
+import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierRecord;
 import java.io.IOException;

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.FileFaults;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.Shortage;
-import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
-import io.tidemark.engine.runtime.internal.replica.ShortageWait;
-import io.tidemark.internal.FileFaults;
+import io.tidemark.engine.log.Shortage;
+import io.tidemark.engine.runtime.replica.RemovedReplicas;
+import io.tidemark.engine.runtime.replica.ShortageWait;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.recovery.RecoveryGaps;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.TierInputs;
 import io.tidemark.engine.log.TimestampedOffset;
-import io.tidemark.engine.log.internal.TierInputs;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.internal.read.EmptySlice;
-import io.tidemark.engine.runtime.internal.read.HidingReply;
-import io.tidemark.engine.runtime.internal.tier.BlockCache;
-import io.tidemark.engine.runtime.internal.tier.BlockSlice;
-import io.tidemark.engine.runtime.internal.tier.TierRead;
-import io.tidemark.engine.runtime.internal.tier.TierReply;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.TierBlock;
-import io.tidemark.engine.tier.internal.TierEpochs;
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierTimes;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.engine.runtime.read.EmptySlice;
+import io.tidemark.engine.runtime.read.HidingReply;
+import io.tidemark.engine.runtime.tier.BlockCache;
+import io.tidemark.engine.runtime.tier.BlockSlice;
+import io.tidemark.engine.runtime.tier.TierRead;
+import io.tidemark.engine.runtime.tier.TierReply;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.TierBlock;
+import io.tidemark.engine.tier.TierEpochs;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierTimes;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;

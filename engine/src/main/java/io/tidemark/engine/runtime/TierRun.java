@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.runtime.internal.tier.TierJob;
+import io.tidemark.engine.runtime.tier.TierJob;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierRecord;
 import org.jspecify.annotations.Nullable;

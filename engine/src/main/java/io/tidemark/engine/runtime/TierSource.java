@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.LogRepair;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.MappedReads;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.LogRepair;
-import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.MarkerIndex;
-import io.tidemark.engine.runtime.internal.tier.BlockSlice;
-import io.tidemark.engine.runtime.internal.tier.UploadJob;
-import io.tidemark.engine.tier.internal.ObjectWriter;
+import io.tidemark.engine.runtime.tier.BlockSlice;
+import io.tidemark.engine.runtime.tier.UploadJob;
+import io.tidemark.engine.tier.ObjectWriter;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;

@@ -2,11 +2,11 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.RetainedSegment;
-import io.tidemark.engine.log.internal.TierInputs;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.engine.log.TierInputs;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.TierPolicy;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExpiry;

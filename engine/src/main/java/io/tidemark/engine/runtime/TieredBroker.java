@@ -3,7 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.RetentionPolicy;
-import io.tidemark.engine.runtime.internal.tier.TierBroker;
+import io.tidemark.engine.runtime.tier.TierBroker;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.concurrent.ThreadFactory;
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.log.internal.LogRepair;
-import io.tidemark.engine.log.internal.LogRepair.Range;
-import io.tidemark.engine.log.internal.LogRepair.Stamped;
-import io.tidemark.engine.runtime.internal.replica.LogRepairs;
-import io.tidemark.engine.runtime.internal.tier.TierService;
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierTree;
+import io.tidemark.engine.log.LogRepair;
+import io.tidemark.engine.log.LogRepair.Range;
+import io.tidemark.engine.log.LogRepair.Stamped;
+import io.tidemark.engine.runtime.replica.LogRepairs;
+import io.tidemark.engine.runtime.tier.TierService;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierTree;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import java.util.List;

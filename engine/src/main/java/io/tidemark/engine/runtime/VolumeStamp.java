@@ -2,7 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.disk.DurableFiles;
-import io.tidemark.engine.runtime.internal.replica.VolumeIdentity;
+import io.tidemark.engine.runtime.replica.VolumeIdentity;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;

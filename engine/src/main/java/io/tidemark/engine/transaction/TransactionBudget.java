@@ -3,8 +3,8 @@ package io.tidemark.engine.transaction;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
 import io.tidemark.v1.PackedTransactionalIds;
 import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionRecord;

@@ -5,8 +5,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.Context;
 import io.grpc.Status;
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

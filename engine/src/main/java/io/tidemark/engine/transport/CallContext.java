@@ -12,7 +12,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.tls.TlsPeer;
 import io.tidemark.wire.ClientIdHeader;
-import io.tidemark.wire.internal.FollowerHeader;
+import io.tidemark.wire.FollowerHeader;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;

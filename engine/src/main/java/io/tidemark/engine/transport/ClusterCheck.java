@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.tidemark.text.internal.Names;
+import io.tidemark.warning.Names;
 import io.tidemark.wire.ClusterIdHeader;
 import java.util.List;
 

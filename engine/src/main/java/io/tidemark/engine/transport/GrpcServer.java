@@ -14,7 +14,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.transport.login.LoginInterceptor;
 import io.tidemark.engine.transport.login.Logins;
-import io.tidemark.internal.BatchGrowth;
+import io.tidemark.record.BatchGrowth;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.wire.BoundedRequests;

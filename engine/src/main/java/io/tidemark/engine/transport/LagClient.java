@@ -5,7 +5,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.monitor.LagQueries;
-import io.tidemark.engine.transport.internal.Addressee;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.v1.LagServiceGrpc;
 import io.tidemark.v1.ReadLagRequest;

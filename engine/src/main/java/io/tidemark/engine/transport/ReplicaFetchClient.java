@@ -6,7 +6,7 @@ import io.grpc.ManagedChannel;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.ReplicaFetchSender;
-import io.tidemark.engine.runtime.internal.replica.LogRepairs;
+import io.tidemark.engine.runtime.replica.LogRepairs;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.security.IpAddresses;
 import java.util.HashMap;

@@ -29,7 +29,7 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.tidemark.engine.transport.internal.FrameReplacer;
+import io.tidemark.engine.transport.connection.FrameReplacer;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchServiceGrpc;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.security.internal.kerberos.KerberosService;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.security.kerberos.KerberosService;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;

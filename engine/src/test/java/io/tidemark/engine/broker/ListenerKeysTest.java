@@ -4,8 +4,8 @@ package io.tidemark.engine.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.config.ListenerConfig;
+import io.tidemark.engine.broker.config.ConfigKey;
+import io.tidemark.engine.broker.config.ListenerConfig;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.NodeFiles;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.engine.broker.internal.config.Placeholders;
+import io.tidemark.engine.broker.config.Placeholders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -15,8 +15,8 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.runtime.OffsetsTopic;
-import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.metadata.image.ClusterImage;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.runtime.coordinator.TransactionTopic;
 import io.tidemark.engine.transaction.TransactionBudget;
 import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.engine.transaction.Transactions;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.ShareState;
-import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.LogForks;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

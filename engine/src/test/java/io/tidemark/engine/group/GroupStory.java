@@ -2,7 +2,7 @@
 package io.tidemark.engine.group;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,8 +3,8 @@ package io.tidemark.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.FullLedger;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.FullLedger;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import java.util.Collections;

@@ -13,7 +13,7 @@ import io.tidemark.engine.group.GroupReply.Joined;
 import io.tidemark.engine.group.GroupReply.Reconciled;
 import io.tidemark.engine.group.KafkaGroupRequest.ClassicHeartbeat;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.List;

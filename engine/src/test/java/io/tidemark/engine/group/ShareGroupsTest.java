@@ -5,13 +5,13 @@ import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.ShareStateCall;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

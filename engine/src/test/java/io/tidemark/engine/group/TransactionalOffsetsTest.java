@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.engine.group.GroupRequest.CommitInTransaction;
 import io.tidemark.engine.group.GroupRequest.EndTransaction;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.List;
 import java.util.Objects;

@@ -4,7 +4,7 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,7 +3,6 @@ package io.tidemark.engine.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.memory.internal.FullLedger;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,7 +24,7 @@ import io.tidemark.v1.ReadLagResponse;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

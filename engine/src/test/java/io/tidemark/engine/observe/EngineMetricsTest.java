@@ -16,11 +16,11 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-class EngineMetricsTest {
+public class EngineMetricsTest {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final EngineMetrics metrics = new EngineMetrics(registry);
 
-    static PartitionSnapshot led(List<Integer> isr) {
+    public static PartitionSnapshot led(List<Integer> isr) {
         ReplicaState state = new ReplicaState(
                 ReplicaState.Role.LEADER,
                 1,

@@ -3,7 +3,7 @@ package io.tidemark.engine.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.memory.Account;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

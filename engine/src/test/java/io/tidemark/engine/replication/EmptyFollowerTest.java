@@ -4,8 +4,8 @@ package io.tidemark.engine.replication;
 import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.log.internal.TierBounds;
-import io.tidemark.engine.tier.internal.TierEpochs;
+import io.tidemark.engine.log.TierBounds;
+import io.tidemark.engine.tier.TierEpochs;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ package io.tidemark.engine.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.runtime.coordinator.TransactionTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
@@ -12,8 +12,8 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierIdentity;

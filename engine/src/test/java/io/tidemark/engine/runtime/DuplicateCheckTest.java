@@ -8,7 +8,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ReplicaError;
-import io.tidemark.engine.runtime.internal.read.TruncationCounter;
+import io.tidemark.engine.runtime.read.TruncationCounter;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.BatchBuilder;

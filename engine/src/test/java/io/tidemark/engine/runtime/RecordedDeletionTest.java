@@ -4,9 +4,9 @@ package io.tidemark.engine.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.v1.TopicLifetime;
 import java.util.List;
 import org.junit.jupiter.api.Test;

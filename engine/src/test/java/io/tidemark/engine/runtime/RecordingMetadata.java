@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Keeps commands until a test completes them. */
-final class RecordingMetadata implements MetadataClient {
-    final List<ClusterCommand> commands = new ArrayList<>();
+public final class RecordingMetadata implements MetadataClient {
+    public final List<ClusterCommand> commands = new ArrayList<>();
     final List<CompletableFuture<CommandAnswer>> answers = new ArrayList<>();
-    ClusterImage image = ClusterImage.EMPTY;
+    public ClusterImage image = ClusterImage.EMPTY;
 
     @Override
     public CompletionStage<CommandAnswer> submit(ClusterCommand command, long timeoutMs) {

@@ -10,7 +10,7 @@ import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.memory.MemoryLogStore;
-import io.tidemark.engine.runtime.internal.replica.ShortageWait;
+import io.tidemark.engine.runtime.replica.ShortageWait;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;

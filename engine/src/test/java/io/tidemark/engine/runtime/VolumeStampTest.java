@@ -4,7 +4,7 @@ package io.tidemark.engine.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.runtime.VolumeStamp.Found;
-import io.tidemark.engine.runtime.internal.replica.VolumeIdentity;
+import io.tidemark.engine.runtime.replica.VolumeIdentity;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;

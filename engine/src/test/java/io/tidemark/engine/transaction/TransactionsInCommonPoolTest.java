@@ -7,8 +7,8 @@ import static io.tidemark.engine.transaction.CoordinatorDriver.grant;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.FullLedger;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.FullLedger;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionResult;
 import java.util.stream.IntStream;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.client.internal.RetractionClient;
+import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;

@@ -3,8 +3,8 @@ package io.tidemark.integration.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static io.tidemark.integration.kafka.ShareSocket.REJECT;
 import static io.tidemark.integration.kafka.ShareSocket.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.util.List;

@@ -5,7 +5,7 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.producer.TransactionalProducer;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.v1.PartitionRecord;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -9,8 +9,8 @@ import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_RETRACT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.consumer.Consumer;
-import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;

@@ -4,9 +4,9 @@ package io.tidemark.integration.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
-import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.integration.Polling;

@@ -6,10 +6,10 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREA
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -4,10 +4,10 @@ package io.tidemark.integration.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.TopicState;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
-import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.warning.Warnings;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;

@@ -3,7 +3,7 @@ package io.tidemark.integration.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.client.internal.RetractionClient;
+import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.integration.recovery.HiddenRecords.Written;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.Retraction;

@@ -5,7 +5,7 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,7 +4,7 @@ package io.tidemark.kafka.admin;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
-import io.tidemark.engine.request.admin.internal.LoggerRequests;
+import io.tidemark.engine.request.admin.LoggerRequests;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;

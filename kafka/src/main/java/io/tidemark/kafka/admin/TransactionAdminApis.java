@@ -7,7 +7,7 @@ import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.transaction.TransactionRequests;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.TransactionCalls;
 import io.tidemark.kafka.group.TopicRegex;

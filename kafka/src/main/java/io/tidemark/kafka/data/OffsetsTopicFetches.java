@@ -3,7 +3,7 @@ package io.tidemark.kafka.data;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.broker.BrokerContext;
-import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.request.DataPath;
@@ -11,7 +11,7 @@ import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.Responder;
-import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;

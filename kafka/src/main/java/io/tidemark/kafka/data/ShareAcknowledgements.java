@@ -11,7 +11,7 @@ import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSPECI
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.SharePartitionRequest;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.List;
 
 /** Converts Kafka's acknowledgement batches, which have one type or one for each offset, to ranges of one type. */

@@ -3,12 +3,12 @@ package io.tidemark.kafka.data;
 
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.SiteMoves;
-import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.TopicState;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.warning.StreamsState;
+import io.tidemark.wire.OffsetGaps;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,7 @@ import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaErrors;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.LogForks;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;

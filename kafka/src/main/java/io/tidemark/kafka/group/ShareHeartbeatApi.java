@@ -8,7 +8,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.group.KafkaGroupRequests;
-import io.tidemark.engine.request.internal.share.ShareRequests;
+import io.tidemark.engine.request.share.ShareRequests;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.metadata.image.PartitionKey;

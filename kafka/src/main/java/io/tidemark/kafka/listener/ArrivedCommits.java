@@ -2,19 +2,19 @@
 package io.tidemark.kafka.listener;
 
 import io.tidemark.engine.group.CommittedOffset;
-import io.tidemark.engine.request.internal.commit.CommitChecks;
-import io.tidemark.engine.request.internal.commit.CommitSender;
+import io.tidemark.engine.request.commit.CommitChecks;
+import io.tidemark.engine.request.commit.CommitSender;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Failovers;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Failovers;
-import io.tidemark.metadata.image.internal.SiteMoves;
-import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.LogForks;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

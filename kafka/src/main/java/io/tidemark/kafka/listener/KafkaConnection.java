@@ -18,7 +18,7 @@ import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.connection.LentBuffer;
 import io.tidemark.engine.transport.connection.Progress;
 import io.tidemark.engine.transport.connection.ReadTurn;
-import io.tidemark.engine.transport.internal.WorkTurn;
+import io.tidemark.engine.transport.connection.WorkTurn;
 import io.tidemark.kafka.KafkaProtocol;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;

@@ -6,7 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.request.internal.commit.CommitChecks;
+import io.tidemark.engine.request.commit.CommitChecks;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.transport.connection.KafkaRoute;
 import io.tidemark.engine.transport.login.Logins;

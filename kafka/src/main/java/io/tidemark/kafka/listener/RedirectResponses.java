@@ -3,7 +3,7 @@ package io.tidemark.kafka.listener;
 
 import io.tidemark.kafka.listener.Destinations.Site;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.v1.MirrorRedirect;
 import io.tidemark.v1.RedirectBroker;
 import java.util.Set;

@@ -3,10 +3,10 @@ package io.tidemark.kafka.source;
 
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.mirror.source.RoutedSource;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.mirror.source.SourceRoutes;
-import io.tidemark.mirror.source.internal.RoutedSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.ListGroupConfigsResponse;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

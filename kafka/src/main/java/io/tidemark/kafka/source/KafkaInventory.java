@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.source;
 
+import io.tidemark.mirror.source.Inventory;
+import io.tidemark.mirror.source.Inventory.GroupKind;
 import io.tidemark.mirror.source.SourceException;
-import io.tidemark.mirror.source.internal.Inventory;
-import io.tidemark.mirror.source.internal.Inventory.GroupKind;
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.Acl;
+import io.tidemark.warning.Names;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.tidemark.kafka.source;
 
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.mirror.source.InspectedSource;
+import io.tidemark.mirror.source.Inventory;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.source.internal.InspectedSource;
-import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.Quota;

@@ -7,7 +7,7 @@ import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceProvider;
-import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.mirror.source.SourceServers;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;

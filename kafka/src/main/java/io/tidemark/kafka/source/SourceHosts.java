@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.source;
 
-import io.tidemark.names.internal.PeerAddresses;
+import io.tidemark.names.PeerAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.source;
 
-import io.tidemark.text.internal.KeytabEntry;
+import io.tidemark.text.KeytabEntry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

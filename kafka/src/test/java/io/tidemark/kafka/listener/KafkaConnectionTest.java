@@ -24,7 +24,7 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.ReadTurn;
-import io.tidemark.engine.transport.internal.WorkTurn;
+import io.tidemark.engine.transport.connection.WorkTurn;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.FeatureLevel;

@@ -3,7 +3,7 @@ package io.tidemark.kafka.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.security.internal.kerberos.NameRules;
+import io.tidemark.engine.security.kerberos.NameRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

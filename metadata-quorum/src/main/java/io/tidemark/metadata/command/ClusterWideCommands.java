@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.BeginTerm;
-import io.tidemark.metadata.command.internal.SetVoterRacks;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.ControllerTerms;
-import io.tidemark.metadata.image.internal.VoterRacks;
+import io.tidemark.metadata.image.VoterRacks;
 import io.tidemark.v1.AllocateProducerIds;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.CommandRecord.CommandCase;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.v1.CommandRecord.CommandCase;
 
 /** The command and the table for the configs of groups. */

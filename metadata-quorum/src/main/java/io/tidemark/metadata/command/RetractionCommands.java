@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.Retractions;
+import io.tidemark.metadata.image.Retractions;
 import io.tidemark.v1.CommandRecord.CommandCase;
 
 /** The command and the table for retractions. */

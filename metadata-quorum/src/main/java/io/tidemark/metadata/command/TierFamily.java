@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.CommandRecord.CommandCase;
 
 /** Declares the {@link TierCommands} and their tables. */

@@ -2,12 +2,12 @@
 package io.tidemark.metadata.command;
 
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
-import io.tidemark.metadata.image.internal.Lifetimes;
-import io.tidemark.metadata.image.internal.OwnedNames;
-import io.tidemark.metadata.image.internal.SiteMoves;
-import io.tidemark.metadata.image.internal.StayingNames;
+import io.tidemark.metadata.image.OwnedNames;
+import io.tidemark.metadata.image.SiteMoves;
+import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.v1.AlterTopics;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CommandRecord;

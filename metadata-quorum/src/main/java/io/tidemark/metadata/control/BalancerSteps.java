@@ -5,7 +5,7 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.BalancerMoveRecord;
 import io.tidemark.v1.BalancerStatusRecord;
 import io.tidemark.v1.ErrorCode;

@@ -2,8 +2,11 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.AddWithinShare;
+import io.tidemark.metadata.command.AlterGroupConfigs;
+import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.BackupCommands.RecordBackups;
 import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.command.BeginTerm;
 import io.tidemark.metadata.command.Caller;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.AddPartitions;
@@ -34,12 +37,9 @@ import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
+import io.tidemark.metadata.command.SetVoterRacks;
+import io.tidemark.metadata.command.TierCommands;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.command.internal.AlterGroupConfigs;
-import io.tidemark.metadata.command.internal.AlterRetractions;
-import io.tidemark.metadata.command.internal.BeginTerm;
-import io.tidemark.metadata.command.internal.SetVoterRacks;
-import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;

@@ -3,11 +3,10 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
-import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.SetDemotion;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.control.internal.BrokerIds;
 import java.util.Collection;
 import java.util.List;
 

@@ -13,7 +13,7 @@ import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.PartitionFork;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

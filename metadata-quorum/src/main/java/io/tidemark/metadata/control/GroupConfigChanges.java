@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.command.internal.AlterGroupConfigs;
-import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.metadata.command.AlterGroupConfigs;
+import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.ErrorCode;

@@ -2,10 +2,9 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.config.Setting;
-import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.Tiers;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.metadata.image.Tiers;
+import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
-import io.tidemark.metadata.image.internal.SiteLayout;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.SiteLayout;
+import io.tidemark.metadata.image.Sites;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

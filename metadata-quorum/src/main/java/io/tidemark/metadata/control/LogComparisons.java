@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.RecoveredElection;
 import io.tidemark.metadata.command.ClusterCommand.RecoveredLog;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;

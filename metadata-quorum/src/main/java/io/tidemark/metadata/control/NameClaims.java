@@ -5,8 +5,8 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_OVERLOADED;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
+import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.v1.MirrorNameClaim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

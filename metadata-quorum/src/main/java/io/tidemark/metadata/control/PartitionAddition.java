@@ -2,12 +2,11 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.AddPartitions;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.SiteAdoptionRecord;
 import java.util.ArrayList;

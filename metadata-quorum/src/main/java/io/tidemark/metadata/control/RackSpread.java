@@ -3,12 +3,11 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.SiteLayout;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.SiteLayout;
+import io.tidemark.metadata.image.Sites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,7 @@ package io.tidemark.metadata.control;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.v1.MirrorRedirect;
 import java.util.Comparator;
 

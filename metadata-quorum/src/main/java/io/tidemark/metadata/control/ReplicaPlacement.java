@@ -2,14 +2,13 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BalancerCommands;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.SiteLayout;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.SiteLayout;
-import io.tidemark.metadata.image.internal.Sites;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.config.Setting;
 import io.tidemark.config.ValueType;
-import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import java.util.List;

@@ -2,17 +2,16 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BalancerCommands;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.SiteLayout;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.SiteLayout;
-import io.tidemark.metadata.image.internal.Sites;
-import io.tidemark.metadata.image.internal.VoterRacks;
+import io.tidemark.metadata.image.VoterRacks;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.SiteDefaults;
+import io.tidemark.wire.SiteDefaults;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

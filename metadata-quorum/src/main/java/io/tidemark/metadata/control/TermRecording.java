@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.command.internal.BeginTerm;
-import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.metadata.command.BeginTerm;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.v1.ControllerTerm;
 
 /** Maintains {@link ControllerTerms}. */

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.command.internal.TierCommands;
+import io.tidemark.metadata.command.TierCommands;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;
 import io.tidemark.v1.ErrorCode;

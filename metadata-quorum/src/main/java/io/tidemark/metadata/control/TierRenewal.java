@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierIdentity;
 import io.tidemark.v1.TierRecord;

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.control.internal.TierConfigs;
-import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TopicState;

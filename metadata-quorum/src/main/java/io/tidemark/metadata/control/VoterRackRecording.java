@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.command.internal.SetVoterRacks;
-import io.tidemark.metadata.image.internal.VoterRacks;
+import io.tidemark.metadata.command.SetVoterRacks;
+import io.tidemark.metadata.image.VoterRacks;
 
 /** Maintains {@link VoterRacks}. */
 final class VoterRackRecording {

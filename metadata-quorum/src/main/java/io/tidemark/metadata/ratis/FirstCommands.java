@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import io.tidemark.metadata.command.BeginTerm;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
-import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.v1.ControllerTerm;
 import java.security.SecureRandom;
 import java.util.Optional;

@@ -4,7 +4,7 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.metadata.control.ControllerDuties;
 import io.tidemark.metadata.control.ControllerHandover;
 import io.tidemark.metadata.control.HealthGrade;
-import io.tidemark.metadata.control.internal.SiteHandover;
+import io.tidemark.metadata.control.SiteHandover;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.remote.QuorumMember;
 import java.util.OptionalInt;

@@ -2,7 +2,7 @@
 package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.names.internal.PeerAddresses;
+import io.tidemark.names.PeerAddresses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
-import io.tidemark.metadata.control.internal.FailedCommand;
+import io.tidemark.metadata.control.FailedCommand;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.ErrorCode;

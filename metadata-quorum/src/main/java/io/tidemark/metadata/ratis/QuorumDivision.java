@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
-import io.tidemark.internal.Descriptors;
+import io.tidemark.disk.Descriptors;
 import io.tidemark.metadata.control.LeaseGrant;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.v1.CommandRecord;

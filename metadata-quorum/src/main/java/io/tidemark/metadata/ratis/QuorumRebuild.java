@@ -3,9 +3,9 @@ package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.ControllerTerms;
-import io.tidemark.metadata.image.internal.Lifetimes;
+import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
-import io.tidemark.names.internal.AddressWatch;
-import io.tidemark.names.internal.PeerAddresses;
+import io.tidemark.names.AddressWatch;
+import io.tidemark.names.PeerAddresses;
 import java.net.URI;
 import java.util.Objects;
 import org.apache.ratis.thirdparty.io.grpc.EquivalentAddressGroup;

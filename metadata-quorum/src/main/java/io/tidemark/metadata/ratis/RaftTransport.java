@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
-import io.tidemark.internal.Descriptors;
+import io.tidemark.disk.Descriptors;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.tls.PendingHandshakes;
 import org.apache.ratis.conf.Parameters;

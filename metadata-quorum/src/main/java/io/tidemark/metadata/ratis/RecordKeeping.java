@@ -3,13 +3,13 @@ package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
-import io.tidemark.metadata.command.internal.SetVoterRacks;
+import io.tidemark.metadata.command.SetVoterRacks;
 import io.tidemark.metadata.control.DrillRules;
 import io.tidemark.metadata.control.ReplicaGrowth;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.VoterRacks;
+import io.tidemark.metadata.image.VoterRacks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
-import io.tidemark.internal.FileFaults;
+import io.tidemark.disk.FileFaults;
 import io.tidemark.metadata.image.Endpoint;
 import java.io.File;
 import java.io.IOException;

@@ -2,7 +2,6 @@
 package io.tidemark.metadata.command;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;
 import io.tidemark.v1.CommitTier;

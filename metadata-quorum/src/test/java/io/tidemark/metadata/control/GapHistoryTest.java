@@ -22,7 +22,7 @@ import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

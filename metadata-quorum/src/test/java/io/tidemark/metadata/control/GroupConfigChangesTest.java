@@ -4,12 +4,12 @@ package io.tidemark.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.tidemark.metadata.command.AlterGroupConfigs;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.ErrorCode;

@@ -12,7 +12,7 @@ import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.FairShare;
-import io.tidemark.text.internal.UncodedMessages;
+import io.tidemark.warning.UncodedMessages;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;

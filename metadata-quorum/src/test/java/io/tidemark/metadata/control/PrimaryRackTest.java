@@ -13,7 +13,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;

@@ -7,13 +7,13 @@ import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_REINSTATE;
 import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_RETRACT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.command.internal.AlterRetractions;
+import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.v1.ChangeRetractions;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;

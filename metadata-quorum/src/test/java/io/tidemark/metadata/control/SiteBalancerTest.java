@@ -8,7 +8,7 @@ import io.tidemark.metadata.command.ClusterCommand.AddPartitions;
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.BalancerMode;
 import java.util.Collections;
 import java.util.List;

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.command.SetDemotion;
-import io.tidemark.metadata.command.internal.SetVoterRacks;
-import io.tidemark.metadata.control.internal.SiteHandover;
+import io.tidemark.metadata.command.SetVoterRacks;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

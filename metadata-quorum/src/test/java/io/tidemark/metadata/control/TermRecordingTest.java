@@ -3,14 +3,14 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.command.BeginTerm;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
-import io.tidemark.metadata.image.internal.ControllerTerms;
-import io.tidemark.metadata.image.internal.ControllerTerms.Fate;
+import io.tidemark.metadata.image.ControllerTerms;
+import io.tidemark.metadata.image.ControllerTerms.Fate;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.HistoryPosition;

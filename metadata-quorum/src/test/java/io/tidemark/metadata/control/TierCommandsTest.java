@@ -12,13 +12,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.TierCommands;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.command.internal.TierCommands;
-import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;

@@ -3,7 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.metadata.image.ControllerTerms;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;

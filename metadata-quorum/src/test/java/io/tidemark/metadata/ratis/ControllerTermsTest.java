@@ -4,7 +4,7 @@ package io.tidemark.metadata.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
-import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.HistoryPosition;
 import java.nio.file.Path;

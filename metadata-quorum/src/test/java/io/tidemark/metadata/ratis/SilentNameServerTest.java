@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.names.internal.PeerAddresses;
+import io.tidemark.names.PeerAddresses;
 import io.tidemark.v1.ErrorCode;
 import java.net.InetAddress;
 import java.nio.file.Path;

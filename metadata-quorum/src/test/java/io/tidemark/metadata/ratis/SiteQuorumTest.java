@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
-import io.tidemark.metadata.image.internal.Sites;
-import io.tidemark.metadata.image.internal.VoterRacks;
+import io.tidemark.metadata.image.Sites;
+import io.tidemark.metadata.image.VoterRacks;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

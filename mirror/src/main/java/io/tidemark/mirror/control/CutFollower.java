@@ -8,16 +8,16 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.CutEnds;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceOffset;
-import io.tidemark.mirror.source.internal.CutEnds;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.GroupSync;
 import io.tidemark.mirror.sync.LinkException;

@@ -7,16 +7,16 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_LOCAL_GROUP;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.transfer.internal.CommitChunks;
+import io.tidemark.client.transfer.follow.CommitChunks;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.sync.GroupSync;
+import io.tidemark.mirror.sync.GroupTypes;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
-import io.tidemark.mirror.sync.internal.GroupTypes;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorLink;

@@ -3,7 +3,7 @@ package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;

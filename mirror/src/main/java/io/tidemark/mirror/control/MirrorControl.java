@@ -8,7 +8,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
 
 import io.tidemark.engine.broker.BrokerContext;
-import io.tidemark.engine.request.admin.internal.VetoedMetadata;
+import io.tidemark.engine.request.admin.VetoedMetadata;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;

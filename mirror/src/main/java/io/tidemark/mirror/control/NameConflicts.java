@@ -2,13 +2,13 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.StayingNames;
+import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.text.internal.MirrorWarnings;
-import io.tidemark.text.internal.Names;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.MirrorWarnings;
+import io.tidemark.warning.Names;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 
 /** Finds the topics that take writes on both clusters of a link. */

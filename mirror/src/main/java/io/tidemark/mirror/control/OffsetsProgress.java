@@ -2,10 +2,10 @@
 package io.tidemark.mirror.control;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.mirror.control.SourceOffsetsPartition.Pending;
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorCutHold;
+import io.tidemark.warning.Names;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.tidemark.client.transfer.ReadLimits;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.OffsetsAtCut;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import io.tidemark.mirror.source.InspectedSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.MirrorLink;
 import java.util.List;

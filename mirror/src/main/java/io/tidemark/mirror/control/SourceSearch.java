@@ -3,7 +3,7 @@ package io.tidemark.mirror.control;
 
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceProvider;
-import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.mirror.source.SourceServers;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.MirrorLink;
 import java.util.Comparator;

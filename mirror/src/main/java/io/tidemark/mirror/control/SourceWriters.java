@@ -3,8 +3,8 @@ package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.OwnedNames;
-import io.tidemark.metadata.image.internal.StayingNames;
+import io.tidemark.metadata.image.OwnedNames;
+import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import io.tidemark.mirror.sync.internal.switches.Next;
-import io.tidemark.mirror.sync.internal.switches.SwitchMachine;
-import io.tidemark.mirror.sync.internal.switches.SwitchRequest;
-import io.tidemark.mirror.sync.internal.switches.SwitchRequest.Commit;
-import io.tidemark.mirror.sync.internal.switches.SwitchRequest.Done;
+import io.tidemark.mirror.sync.switches.Next;
+import io.tidemark.mirror.sync.switches.SwitchMachine;
+import io.tidemark.mirror.sync.switches.SwitchRequest;
+import io.tidemark.mirror.sync.switches.SwitchRequest.Commit;
+import io.tidemark.mirror.sync.switches.SwitchRequest.Done;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

@@ -31,7 +31,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceCredentials;
-import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.mirror.source.SourceServers;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.ChangeMirror;

@@ -2,8 +2,8 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.client.transfer.ReadSession;
-import io.tidemark.client.transfer.internal.SourceFollower;
-import io.tidemark.client.transfer.internal.SourceResponse;
+import io.tidemark.client.transfer.follow.SourceFollower;
+import io.tidemark.client.transfer.follow.SourceResponse;
 import io.tidemark.v1.MirrorReplacements;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.engine.request.WireIds;
-import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.MirrorCutRange;
 import io.tidemark.v1.MirrorGap;
@@ -12,7 +11,8 @@ import io.tidemark.v1.MirrorReplacements;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.SourceEpoch;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.warning.MirrorWarnings;
+import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.internal.BatchGrowth;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.record.BatchGrowth;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.ImportedBatches;
 

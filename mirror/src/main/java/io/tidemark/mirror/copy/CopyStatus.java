@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import io.tidemark.internal.StoredTimes;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
+import io.tidemark.wire.StoredTimes;
 
 /**
  * The progress of one mirror partition, as its leader sees it. Offsets and times are -1 while unknown.

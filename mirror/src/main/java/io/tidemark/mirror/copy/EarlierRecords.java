@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import io.tidemark.client.transfer.internal.Copy;
+import io.tidemark.client.transfer.follow.Copy;
 
 /**
  * The offsets that a source has below the start of its copy, as when a start from older data has undone a trim. A

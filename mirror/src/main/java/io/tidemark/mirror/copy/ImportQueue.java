@@ -7,7 +7,7 @@ import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
-import io.tidemark.wire.internal.ImportSplitter;
+import io.tidemark.wire.ImportSplitter;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -17,7 +17,7 @@ import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.client.transfer.BatchMark;
-import io.tidemark.client.transfer.internal.SourceFollower;
+import io.tidemark.client.transfer.follow.SourceFollower;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
 import org.jspecify.annotations.Nullable;

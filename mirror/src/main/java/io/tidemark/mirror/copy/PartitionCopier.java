@@ -6,10 +6,10 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 
 import io.tidemark.client.transfer.BatchMark;
-import io.tidemark.client.transfer.internal.Copy;
-import io.tidemark.client.transfer.internal.SourceFollower;
-import io.tidemark.client.transfer.internal.SourceResponse;
-import io.tidemark.client.transfer.internal.Tombstones;
+import io.tidemark.client.transfer.follow.Copy;
+import io.tidemark.client.transfer.follow.SourceFollower;
+import io.tidemark.client.transfer.follow.SourceResponse;
+import io.tidemark.client.transfer.follow.Tombstones;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;

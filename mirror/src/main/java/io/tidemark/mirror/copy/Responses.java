@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import io.tidemark.client.transfer.internal.SourceResponse;
+import io.tidemark.client.transfer.follow.SourceResponse;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.record.Batches;
 import org.jspecify.annotations.Nullable;

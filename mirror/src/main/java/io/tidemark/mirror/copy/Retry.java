@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
-import io.tidemark.internal.ExponentialBackoff;
+import io.tidemark.rate.ExponentialBackoff;
 
 /** The last failure on one side of a copy, and when to try again. */
 final class Retry {

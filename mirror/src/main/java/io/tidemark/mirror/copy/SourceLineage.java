@@ -2,7 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.client.transfer.BatchMark;
-import io.tidemark.client.transfer.internal.SourceEvent;
+import io.tidemark.client.transfer.follow.SourceEvent;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.v1.HistoryPosition;
 import org.jspecify.annotations.Nullable;

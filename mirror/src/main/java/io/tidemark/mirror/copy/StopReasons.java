@@ -2,9 +2,9 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.mirror.source.SourcePartition;
-import io.tidemark.text.internal.UncodedMessages;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.UncodedMessages;
+import io.tidemark.warning.WarningCode;
 
 /** The messages about a copy that does not, or may not, continue its source. */
 final class StopReasons {

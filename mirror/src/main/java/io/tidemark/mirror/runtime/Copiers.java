@@ -2,10 +2,10 @@
 package io.tidemark.mirror.runtime;
 
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.runtime.NamedThreads;

@@ -10,7 +10,7 @@ import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.mirror.source.SourceProvider;
 import io.tidemark.mirror.source.SourceRead;
-import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.mirror.source.SourceServers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -2,10 +2,10 @@
 package io.tidemark.mirror.sync;
 
 import io.tidemark.text.Times;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.WarningCode;
 import java.util.Optional;
 
 /** The warning of a failover's plan about the age of the users, quotas and ACLs that its link has copied. */

@@ -3,10 +3,10 @@ package io.tidemark.mirror.sync;
 
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
-import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.TransferInfo;
+import io.tidemark.warning.MirrorWarnings;
 import io.tidemark.wire.FieldBytes;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -12,7 +12,7 @@ import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.ShareState;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
-import io.tidemark.metadata.image.internal.BoundedMatch;
+import io.tidemark.metadata.image.BoundedMatch;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -4,11 +4,11 @@ package io.tidemark.mirror.sync;
 import static io.tidemark.engine.group.CommittedOffset.MIRRORED;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.client.transfer.internal.OffsetReplay;
+import io.tidemark.client.transfer.follow.OffsetReplay;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
-import io.tidemark.wire.internal.ShareStates;
+import io.tidemark.wire.ShareStates;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

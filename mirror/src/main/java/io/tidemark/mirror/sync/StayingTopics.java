@@ -2,11 +2,11 @@
 package io.tidemark.mirror.sync;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.StayingNames;
-import io.tidemark.text.internal.Names;
-import io.tidemark.text.internal.WarningCode;
+import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.Names;
+import io.tidemark.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.List;
 

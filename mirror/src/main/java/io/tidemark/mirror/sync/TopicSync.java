@@ -12,7 +12,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.source.internal.UnlistedStates;
+import io.tidemark.mirror.source.UnlistedStates;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.TopicAlteration;

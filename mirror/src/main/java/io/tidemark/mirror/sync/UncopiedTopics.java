@@ -2,8 +2,7 @@
 package io.tidemark.mirror.sync;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.OwnedNames;
-import io.tidemark.text.internal.Names;
+import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorName;
@@ -11,6 +10,7 @@ import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.TopicLifetimes;
+import io.tidemark.warning.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;

@@ -12,7 +12,7 @@ import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.FieldBytes;
-import io.tidemark.wire.internal.TransferReads;
+import io.tidemark.wire.TransferReads;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -9,7 +9,7 @@ import io.tidemark.mirror.source.BatchSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceProvider;
-import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.mirror.source.SourceServers;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;

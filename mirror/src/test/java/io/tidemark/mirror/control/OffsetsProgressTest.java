@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.mirror.sync.OffsetsAtCut;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourceCredentials;
-import io.tidemark.mirror.source.internal.SourceServers;
+import io.tidemark.mirror.source.SourceServers;
 import io.tidemark.v1.MirrorLink;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.tidemark.mirror.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.client.transfer.internal.SourceFollower;
+import io.tidemark.client.transfer.follow.SourceFollower;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.v1.MirrorPartitionRecord;

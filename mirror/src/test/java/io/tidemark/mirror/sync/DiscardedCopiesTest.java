@@ -7,7 +7,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.mirror.source.internal.UnlistedStates;
+import io.tidemark.mirror.source.UnlistedStates;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;

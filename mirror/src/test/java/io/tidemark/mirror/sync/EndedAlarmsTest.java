@@ -3,9 +3,8 @@ package io.tidemark.mirror.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.mirror.source.CutEnds;
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.source.internal.CutEnds;
-import io.tidemark.mirror.sync.internal.FormerChains;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;

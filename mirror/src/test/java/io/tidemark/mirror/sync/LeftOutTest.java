@@ -3,9 +3,8 @@ package io.tidemark.mirror.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.mirror.source.Inventory;
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.source.internal.Inventory;
-import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.TopicStatus;

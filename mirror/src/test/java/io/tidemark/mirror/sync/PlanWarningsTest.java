@@ -5,7 +5,6 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionState;
@@ -15,6 +14,7 @@ import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.warning.Warnings;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -11,14 +11,12 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.mirror.copy.LinkPlan;
-import io.tidemark.mirror.sync.internal.RetractionSync;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.ChangeRetractions;
 import io.tidemark.v1.MirrorDescription;
@@ -36,6 +34,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.Lifetimes;
-import io.tidemark.mirror.sync.internal.UnseenTopics;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorReport;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.mutation;
 
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.runtime.PartitionHost;
-import io.tidemark.engine.runtime.internal.read.RetractionIndex;
-import io.tidemark.engine.runtime.internal.tier.BlockSlice;
+import io.tidemark.engine.runtime.read.RetractionIndex;
+import io.tidemark.engine.runtime.tier.BlockSlice;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.BatchSubset;

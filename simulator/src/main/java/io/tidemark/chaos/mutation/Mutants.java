@@ -157,7 +157,7 @@ public final class Mutants {
         add(
                 "g41-every-digest-matches",
                 "G41",
-                new Site("io.tidemark.engine.log.internal.RecordDigest", "match", calls("equals", true)));
+                new Site("io.tidemark.engine.log.RecordDigest", "match", calls("equals", true)));
         add("g41-parting-below-the-start", "G41", core("LeaderReads", "mayDivergeBelowLogStart", no()));
     }
 

@@ -15,19 +15,14 @@ public final class RetractionMutants {
     /** All of them. */
     public static List<Mutant> all() {
         return List.of(
-                mutant(
-                        "hides-markers",
-                        site("engine.log.internal.HiddenRecords", "isExempt", new Change.Returns(false))),
+                mutant("hides-markers", site("engine.log.HiddenRecords", "isExempt", new Change.Returns(false))),
                 mutant(
                         "ignores-the-epoch",
-                        site(
-                                "wire.internal.RetractedSpans",
-                                "isOfHistory",
-                                new Change.CallReturns("hasLeaderEpoch", false))),
+                        site("wire.RetractedSpans", "isOfHistory", new Change.CallReturns("hasLeaderEpoch", false))),
                 mutant(
                         "reuses-offsets",
                         site(
-                                "metadata.image.internal.Retractions",
+                                "metadata.image.Retractions",
                                 "resumeOffset",
                                 new Change.CallReturns("lastUncleanLeaderEpoch", -1))),
                 mutant(

@@ -7,9 +7,9 @@ import java.util.List;
 public final class ShareMutants {
     static final String GUARD = "shares";
 
-    private static final String CORE = "group.internal.share.";
-    private static final String HOST = "request.internal.share.";
-    private static final String CLIENT = "io.tidemark.client.consumer.internal.share.";
+    private static final String CORE = "group.share.";
+    private static final String HOST = "request.share.";
+    private static final String CLIENT = "io.tidemark.client.consumer.share.";
     private static final Site KEEPS_UNSEEN =
             new Site(CLIENT + "ShareSession", "canGiveBack", new Change.Returns(false));
 

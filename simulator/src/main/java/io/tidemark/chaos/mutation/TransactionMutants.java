@@ -25,7 +25,7 @@ public final class TransactionMutants {
                 // With acks=1, the coordinator acts on a decision that a failover can take back.
                 mutant(
                         "markers-before-the-decision",
-                        "runtime.CoordinatorLog",
+                        "runtime.coordinator.CoordinatorLog",
                         "append",
                         new Change.ReplacesInt(-1, 1)),
                 mutant("delayed-end-runs-at-once", "transaction.TransactionCoordinator", "mayBeDelayed", NO),
@@ -53,7 +53,7 @@ public final class TransactionMutants {
                 mutant("trim-past-the-stable-offset", "replication.LeaderTrims", "cutsOpenTransaction", NO),
                 mutant(
                         "snapshot-without-transactions",
-                        "runtime.internal.replica.SavedTransactions",
+                        "runtime.replica.SavedTransactions",
                         "sizeBytes",
                         new Change.Returns(0)),
                 // The marker index is part of the producer state.
@@ -68,7 +68,7 @@ public final class TransactionMutants {
                         "onCut",
                         new Change.Returns(null)),
                 mutant("marker-expiry-unmarked", "log.Compactor", "expiredMarker", new Change.ReplacesInt(1, 0)),
-                mutant("orphans-stay-open", "runtime.OrphanCheck", "tick", new Change.Returns(null)),
+                mutant("orphans-stay-open", "runtime.coordinator.OrphanCheck", "tick", new Change.Returns(null)),
                 mutant("aborted-records-served", "runtime.Outcomes", "isAborted", NO),
                 mutant("pending-offsets-ignored", "group.Group", "isPending", NO));
     }

@@ -19,8 +19,8 @@ class DigestMutantsTest {
     static Stream<Mutant> mutants() {
         return Stream.of(
                 Objects.requireNonNull(Mutants.named("g41-every-digest-matches")),
-                mutant("log.internal.KeptDigests", "digestOf"),
-                mutant("log.internal.KeptDigests", "add"));
+                mutant("log.KeptDigests", "digestOf"),
+                mutant("log.KeptDigests", "add"));
     }
 
     @ParameterizedTest

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The guards of share groups that a run of the simulator seldom needs each have a test that fails without them. */
 @Tag("full")
 class ShareMutantsTest {
-    private static final String HISTORY = "io.tidemark.engine.group.internal.share.LogHistory";
+    private static final String HISTORY = "io.tidemark.engine.group.share.LogHistory";
 
     static Stream<Arguments> mutants() {
         return Stream.of(
@@ -24,11 +24,11 @@ class ShareMutantsTest {
                         "engine.group.ShareGroupsTest#aLeaderCannotWriteAfterItsSuccessorHasRead",
                         new Site("io.tidemark.engine.group.ShareOffsets", "isOlder", new Change.Returns(false))),
                 Arguments.of(
-                        "engine.group.internal.share.DrainedQueueTest"
+                        "engine.group.share.DrainedQueueTest"
                                 + "#recordsThatAStaleReplicaTakesAfterAnUncleanElectionAreNotSkipped",
                         new Site(HISTORY, "commonEnd", new Change.Returns(Long.MAX_VALUE))),
                 Arguments.of(
-                        "engine.group.internal.share.ResetQueueTest#recordsThatWereWrittenAfterAnUncleanElectionAreNotSkipped",
+                        "engine.group.share.ResetQueueTest#recordsThatWereWrittenAfterAnUncleanElectionAreNotSkipped",
                         new Site(HISTORY, "endOf", new Change.Returns(Long.MAX_VALUE))));
     }
 

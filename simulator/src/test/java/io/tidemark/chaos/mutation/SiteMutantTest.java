@@ -13,9 +13,7 @@ class SiteMutantTest {
     @Test
     void aControllerThatStaysInTheThirdSiteIsNoticed() {
         Site handover = new Site(
-                "io.tidemark.metadata.control.internal.SiteHandover",
-                "successor",
-                new Change.Returns(Change.EMPTY_INT));
+                "io.tidemark.metadata.control.SiteHandover", "successor", new Change.Returns(Change.EMPTY_INT));
 
         MutantHunt hunt = new MutantHunt(new Mutant("no-site-handover", MutantHunt.SITES, List.of(handover)));
 

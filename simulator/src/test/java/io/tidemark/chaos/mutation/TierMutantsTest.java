@@ -44,24 +44,24 @@ class TierMutantsTest {
                         site("engine.runtime.RemovedLogs", "checkTier", new Change.Returns(null))),
                 killedBy(
                         OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord",
-                        site("metadata.control.internal.TierRules", "hasObjects", NO)),
+                        site("metadata.control.TierRules", "hasObjects", NO)),
                 killedBy(
                         OPERATOR + "oldDisksCostNoLaterUpload",
-                        site("engine.tier.internal.NewerRoots", "isHeld", new Change.Returns(true))),
+                        site("engine.tier.NewerRoots", "isHeld", new Change.Returns(true))),
                 killedBy(
                         "chaos.simulation.TierOldDisksTest#newRecordsAtTheUploadedOffsetsAreNotTakenForUploaded",
-                        site("engine.tier.internal.OwnRecords", "isSame", new Change.Returns(true))),
+                        site("engine.tier.OwnRecords", "isSame", new Change.Returns(true))),
                 killedBy(REPLICAS + "anUncleanLeaderBelowTheTiersEndReusesNoOffset", site(CORE, "mustReset", NO)),
                 killedBy(REPLICAS + "aTrimNeedsNoStoreAndSurvivesAFailover", site(CORE, "awaitsStart", NO)),
                 killedBy(
                         "chaos.simulation.TierForksTest#aCopyThatIsNoCommitBehindDeletesItsTopicButNoObject",
-                        site("engine.runtime.internal.tier.HeartbeatWriter", "isAlone", new Change.Returns(true))),
+                        site("engine.runtime.tier.HeartbeatWriter", "isAlone", new Change.Returns(true))),
                 killedBy(
                         "chaos.simulation.TierForksTest#theOriginalTakesNoRecordThatACopyWroteInTheSameLeaderEpoch",
-                        site("engine.tier.internal.NewerRoots", "onlyExtends", new Change.Returns(true))),
+                        site("engine.tier.NewerRoots", "onlyExtends", new Change.Returns(true))),
                 killedBy(
-                        "engine.tier.internal.TierObjectsTest#garbageIsWhatNoRootUpToTheRowsVersionNeeds",
-                        site("engine.tier.internal.Garbage", "isReleased", new Change.Returns(true))));
+                        "engine.tier.TierObjectsTest#garbageIsWhatNoRootUpToTheRowsVersionNeeds",
+                        site("engine.tier.Garbage", "isReleased", new Change.Returns(true))));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.engine.replication.OffsetInput.Spec;
 import io.tidemark.engine.request.WireIds;
-import io.tidemark.metadata.command.internal.AlterRetractions;
+import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.v1.ChangeRetractions;
 import io.tidemark.v1.RetractedSpan;

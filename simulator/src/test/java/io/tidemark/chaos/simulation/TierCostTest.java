@@ -5,10 +5,10 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.Head;
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierKey;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.engine.tier.Head;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierKey;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierContent;
 import java.util.ArrayList;
 import java.util.List;

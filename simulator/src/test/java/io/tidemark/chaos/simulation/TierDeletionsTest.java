@@ -5,9 +5,9 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.Heartbeat;
+import io.tidemark.engine.tier.Heartbeat;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierDeletionFailure;
 import java.util.List;
 import java.util.stream.IntStream;

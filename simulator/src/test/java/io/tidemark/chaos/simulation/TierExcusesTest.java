@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.chaos.simulation.invariants.InventedFall;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import org.junit.jupiter.api.Test;
 
 /** A log start may fall from a disk's start to that of the tier. Every fall beside that one is reported. */

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.chaos.simulation.cluster.World;
-import io.tidemark.engine.tier.internal.Heartbeat;
-import io.tidemark.engine.tier.internal.HeldRoot;
-import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.Heartbeat;
+import io.tidemark.engine.tier.HeldRoot;
+import io.tidemark.engine.tier.TierKey;
 import io.tidemark.metadata.command.ClusterCommand;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
-import io.tidemark.engine.tier.internal.Head;
-import io.tidemark.engine.tier.internal.Heartbeat;
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.Head;
+import io.tidemark.engine.tier.Heartbeat;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierKey;
 import io.tidemark.v1.TierContent;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

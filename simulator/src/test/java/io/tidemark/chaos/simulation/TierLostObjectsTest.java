@@ -5,11 +5,11 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.TierException;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.command.internal.TierCommands;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.command.TierCommands;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.CommitTier;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierChange;

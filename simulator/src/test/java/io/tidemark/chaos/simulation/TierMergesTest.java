@@ -5,7 +5,7 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.TierKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,11 +5,11 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.Heartbeat;
-import io.tidemark.engine.tier.internal.HeldRoot;
-import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.Heartbeat;
+import io.tidemark.engine.tier.HeldRoot;
+import io.tidemark.engine.tier.TierKey;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchResponse;
 import java.nio.ByteBuffer;

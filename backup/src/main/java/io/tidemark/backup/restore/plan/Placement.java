@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.Destination.Action;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
-import io.tidemark.backup.source.TopicIds;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.wire.OffsetGaps;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.OffsetGaps;
-import io.tidemark.wire.internal.SiteDefaults;
+import io.tidemark.wire.SiteDefaults;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

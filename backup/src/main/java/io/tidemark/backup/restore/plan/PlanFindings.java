@@ -2,8 +2,8 @@
 package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.Warnings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

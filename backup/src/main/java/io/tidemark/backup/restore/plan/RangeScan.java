@@ -12,7 +12,7 @@ import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
-import io.tidemark.text.internal.WarningCode;
+import io.tidemark.warning.WarningCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

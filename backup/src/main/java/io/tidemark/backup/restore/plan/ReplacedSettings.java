@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
-import io.tidemark.backup.source.TopicIds;
-import io.tidemark.client.transfer.internal.KeptTiering;
-import io.tidemark.text.internal.WarningCode;
+import io.tidemark.client.transfer.follow.KeptTiering;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.wire.OffsetGaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

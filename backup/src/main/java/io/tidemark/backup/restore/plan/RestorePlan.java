@@ -3,10 +3,10 @@ package io.tidemark.backup.restore.plan;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
-import io.tidemark.text.internal.WarningCode;
-import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.ShareState;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.warning.Warnings;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

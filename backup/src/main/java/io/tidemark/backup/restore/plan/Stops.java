@@ -3,11 +3,11 @@ package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.MissedTopic;
+import io.tidemark.backup.catalog.PossibleLoss;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.text.Times;
-import io.tidemark.text.internal.WarningCode;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 
 /** Nothing tells a cluster that was stopped from one that ran and then started from older disks, unless a backup read it meanwhile. */

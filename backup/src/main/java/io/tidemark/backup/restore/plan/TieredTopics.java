@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
-import io.tidemark.text.internal.WarningCode;
+import io.tidemark.warning.WarningCode;
 import java.util.Map;
 
 /** How tiered storage changes the configs of a restored topic and the disk space that it needs. */

@@ -4,8 +4,8 @@ package io.tidemark.backup.restore.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
-import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.warning.WarningCode;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;

@@ -3,7 +3,7 @@ package io.tidemark.chaos.overload.shares;
 
 import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.NodePages;
-import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.Run;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.QuotaChange;
 import java.io.IOException;

@@ -4,9 +4,9 @@ package io.tidemark.chaos.overload.shares;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.process.ClusterSetup;
-import io.tidemark.chaos.runner.internal.RealRuns;
-import io.tidemark.chaos.runner.internal.Runner;
-import io.tidemark.chaos.runner.internal.Workload;
+import io.tidemark.chaos.runner.RealRuns;
+import io.tidemark.chaos.runner.Runner;
+import io.tidemark.chaos.runner.Workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

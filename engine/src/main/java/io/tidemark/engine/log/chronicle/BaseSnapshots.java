@@ -3,8 +3,8 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.DiskFullException;
-import io.tidemark.engine.log.chronicle.internal.files.CheckedFile;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.CheckedFile;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

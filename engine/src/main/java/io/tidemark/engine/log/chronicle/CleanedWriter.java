@@ -2,13 +2,13 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.EpochStart;
-import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.Pace;
-import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
-import io.tidemark.engine.log.chronicle.internal.space.LogSpace;
+import io.tidemark.engine.log.chronicle.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.Pace;
+import io.tidemark.engine.log.chronicle.files.TailMarker;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.space.LogSpace;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.Closeable;

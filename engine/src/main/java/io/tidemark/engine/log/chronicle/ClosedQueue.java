@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
-import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.files.SegmentHead;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

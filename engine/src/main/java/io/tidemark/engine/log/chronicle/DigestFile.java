@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.CheckedFile;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.internal.DigestTable;
-import io.tidemark.engine.log.internal.KeptDigests;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.DigestTable;
+import io.tidemark.engine.log.KeptDigests;
+import io.tidemark.engine.log.Shortage;
+import io.tidemark.engine.log.chronicle.files.CheckedFile;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

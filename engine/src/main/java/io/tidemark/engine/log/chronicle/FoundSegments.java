@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.files.SegmentFile;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogFold;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentCheckpoint;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSnapshot;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentCheckpoint;
+import io.tidemark.engine.log.chronicle.segment.SegmentSnapshot;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.space.SpaceReserve;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

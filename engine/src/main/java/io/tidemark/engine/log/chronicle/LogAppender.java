@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.disk.Descriptors;
 import io.tidemark.engine.log.BatchCheck;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
-import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
-import io.tidemark.engine.log.chronicle.internal.segment.BlockSize;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
-import io.tidemark.engine.log.chronicle.internal.segment.TruncatedSpans;
-import io.tidemark.engine.log.internal.MappedReads;
-import io.tidemark.engine.log.internal.Shortage;
-import io.tidemark.internal.Descriptors;
+import io.tidemark.engine.log.MappedReads;
+import io.tidemark.engine.log.Shortage;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.SegmentFile;
+import io.tidemark.engine.log.chronicle.files.TailMarker;
+import io.tidemark.engine.log.chronicle.segment.BlockSize;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.segment.TruncatedSpans;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.io.Closeable;

@@ -2,15 +2,15 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.chronicle.StoredRecord.Kind;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
-import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentScan;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.SegmentFile;
+import io.tidemark.engine.log.chronicle.files.TailMarker;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.segment.SegmentScan;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,11 +2,11 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogStore.StoredLog;
-import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.MarkFile;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

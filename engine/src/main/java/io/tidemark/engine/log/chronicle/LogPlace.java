@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
-import io.tidemark.engine.log.chronicle.internal.space.LogSpace;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.space.LogSpace;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import io.tidemark.engine.log.chronicle.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.segment.Segment;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentCheckpoint;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.segment.SegmentCheckpoint;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.MappedReads;
 import io.tidemark.engine.log.PinnedBatches;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.mapping.MappedRange;
-import io.tidemark.engine.log.chronicle.internal.mapping.MappedWindow;
-import io.tidemark.engine.log.chronicle.internal.mapping.PinnedWindows;
-import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.mapping.MappedRange;
+import io.tidemark.engine.log.chronicle.mapping.MappedWindow;
+import io.tidemark.engine.log.chronicle.mapping.PinnedWindows;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,8 +3,8 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.BootId;
-import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.files.MarkFile;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogFold;
-import io.tidemark.engine.log.chronicle.internal.segment.CorruptRange;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentCursor;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
-import io.tidemark.engine.log.internal.MappedReads;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.MappedReads;
+import io.tidemark.engine.log.Shortage;
+import io.tidemark.engine.log.chronicle.segment.CorruptRange;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.SegmentCursor;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.util.List;

@@ -2,9 +2,9 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.EpochList;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.Pace;
+import io.tidemark.engine.log.chronicle.files.Pace;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Collection;

@@ -2,16 +2,16 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.EpochStart;
-import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
-import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
-import io.tidemark.engine.log.chronicle.internal.segment.CorruptRange;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentIndex;
-import io.tidemark.engine.log.internal.LogRepair;
-import io.tidemark.engine.log.internal.LogRepair.Stamped;
+import io.tidemark.engine.log.LogRepair;
+import io.tidemark.engine.log.LogRepair.Stamped;
+import io.tidemark.engine.log.chronicle.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.SegmentHead;
+import io.tidemark.engine.log.chronicle.files.TailMarker;
+import io.tidemark.engine.log.chronicle.segment.CorruptRange;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentIndex;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;

@@ -2,14 +2,14 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DiskFullException;
-import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
-import io.tidemark.engine.log.chronicle.internal.mapping.PagesAhead;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
-import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.log.Shortage;
+import io.tidemark.engine.log.chronicle.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.mapping.PagesAhead;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.space.SpaceSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,9 +2,9 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DamagedLogException;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentCursor;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.segment.LogView;
+import io.tidemark.engine.log.chronicle.segment.SegmentCursor;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import java.io.IOException;
 
 /** Takes batches of a view until a bound is reached. One thread, one read at a time; used again for the next. */

@@ -2,10 +2,10 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DiskFullException;
-import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
-import io.tidemark.engine.log.chronicle.internal.segment.BlockSize;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
+import io.tidemark.engine.log.chronicle.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.files.SegmentHead;
+import io.tidemark.engine.log.chronicle.segment.BlockSize;
+import io.tidemark.engine.log.chronicle.space.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogFold;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
-import io.tidemark.engine.log.chronicle.internal.space.Volume;
+import io.tidemark.engine.log.chronicle.space.SpaceReserve;
+import io.tidemark.engine.log.chronicle.space.SpaceSource;
+import io.tidemark.engine.log.chronicle.space.Volume;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;

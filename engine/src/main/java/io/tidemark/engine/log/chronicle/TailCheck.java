@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.Pace;
-import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
-import io.tidemark.engine.log.chronicle.internal.segment.MissingFiles;
-import io.tidemark.engine.log.chronicle.internal.segment.Segment;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentCheck;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.files.Pace;
+import io.tidemark.engine.log.chronicle.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.segment.MissingFiles;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentCheck;
+import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.RejectedExecutionException;

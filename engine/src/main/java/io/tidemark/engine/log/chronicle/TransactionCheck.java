@@ -2,11 +2,11 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.DamagedLogException;
-import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.segment.CorruptRange;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentCursor;
+import io.tidemark.engine.log.chronicle.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.segment.CorruptRange;
+import io.tidemark.engine.log.chronicle.segment.SegmentCursor;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.memory;
 
+import io.tidemark.engine.log.DigestTable;
+import io.tidemark.engine.log.KeptDigests;
 import io.tidemark.engine.log.LogFold;
-import io.tidemark.engine.log.internal.DigestTable;
-import io.tidemark.engine.log.internal.KeptDigests;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,8 +2,8 @@
 package io.tidemark.engine.request.admin;
 
 import io.tidemark.metadata.control.KafkaTopicConfigs;
+import io.tidemark.metadata.control.TierConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;

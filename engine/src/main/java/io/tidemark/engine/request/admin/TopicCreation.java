@@ -5,7 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ReplicaList;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ExportUsersRequest;
 import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.UserRecord;
-import io.tidemark.wire.internal.Administrators;
+import io.tidemark.wire.Administrators;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -7,7 +7,7 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.ShareRefusals;
-import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.security.FairShare;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

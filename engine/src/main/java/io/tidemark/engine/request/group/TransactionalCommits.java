@@ -11,7 +11,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
-import io.tidemark.engine.request.internal.commit.CommitSender;
+import io.tidemark.engine.request.commit.CommitSender;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;

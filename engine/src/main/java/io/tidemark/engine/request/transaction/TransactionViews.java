@@ -8,7 +8,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.TransactionHost;
+import io.tidemark.engine.runtime.coordinator.TransactionHost;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.Transactions;

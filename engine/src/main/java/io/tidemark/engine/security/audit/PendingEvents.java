@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.audit;
 
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.security.FairShare;

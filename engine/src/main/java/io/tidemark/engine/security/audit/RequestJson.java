@@ -11,10 +11,10 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
-import io.tidemark.metadata.control.internal.StoredLimits;
+import io.tidemark.metadata.control.StoredLimits;
+import io.tidemark.metadata.image.GroupConfigs;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.internal.GroupConfigs;
-import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.text.ControlCharacters;
 import java.util.List;
 

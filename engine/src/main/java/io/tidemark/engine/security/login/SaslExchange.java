@@ -3,7 +3,7 @@ package io.tidemark.engine.security.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tidemark.engine.security.internal.kerberos.KerberosExchange;
+import io.tidemark.engine.security.kerberos.KerberosExchange;
 import io.tidemark.v1.ScramMechanism;
 import java.security.SecureRandom;
 import java.util.HexFormat;

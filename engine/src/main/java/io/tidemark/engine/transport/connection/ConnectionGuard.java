@@ -19,7 +19,6 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.transport.internal.FrameReplacer;
 import io.tidemark.wire.ConnectionKind;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

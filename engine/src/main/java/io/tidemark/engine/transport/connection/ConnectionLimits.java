@@ -2,12 +2,12 @@
 package io.tidemark.engine.transport.connection;
 
 import io.netty.channel.Channel;
+import io.tidemark.disk.Descriptors;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.memory.Budget;
+import io.tidemark.engine.memory.Ledger;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.Authorizer;
-import io.tidemark.internal.Descriptors;
 import io.tidemark.security.FairShare;
 import io.tidemark.wire.ConnectionKind;
 import java.net.InetAddress;

@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.EventExecutor;
-import io.tidemark.engine.transport.internal.WorkTurn;
 import io.tidemark.security.FairShare;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

@@ -3,7 +3,6 @@ package io.tidemark.engine.transport.connection;
 
 import com.google.protobuf.Message;
 import io.tidemark.engine.request.LentResponse;
-import io.tidemark.engine.transport.internal.FrameReplacer;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport.login;
 
-import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.http.HttpPage;
 import io.tidemark.engine.transport.http.Page;
 import io.tidemark.engine.transport.http.PageServer;
 import java.util.Map;

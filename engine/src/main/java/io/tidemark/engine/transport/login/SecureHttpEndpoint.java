@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport.login;
 
-import io.tidemark.engine.observe.HttpEndpoint;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.LoginException;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.security.login.Session;
+import io.tidemark.engine.transport.http.HttpEndpoint;
 import io.tidemark.engine.transport.http.Page;
 import io.tidemark.engine.transport.http.PageServer;
 import java.io.IOException;

@@ -4,7 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.LogHarness;
 import io.tidemark.engine.log.LogStore;
-import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
+import io.tidemark.engine.log.chronicle.space.PortableSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.Policies;
-import io.tidemark.engine.log.chronicle.internal.files.CheckedFile;
+import io.tidemark.engine.log.chronicle.files.CheckedFile;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.Crc;

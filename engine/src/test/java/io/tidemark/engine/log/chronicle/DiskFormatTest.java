@@ -4,10 +4,10 @@ package io.tidemark.engine.log.chronicle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.files.LogMark;
-import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.LogMark;
+import io.tidemark.engine.log.chronicle.files.TailMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.Policies;
-import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
+import io.tidemark.engine.log.chronicle.space.PortableSpace;
 import io.tidemark.record.Compression;
 import java.io.IOException;
 import java.nio.ByteBuffer;

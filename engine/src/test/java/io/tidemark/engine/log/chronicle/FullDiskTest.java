@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.engine.log.BatchCount;
-import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
+import io.tidemark.engine.log.chronicle.space.PosixSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

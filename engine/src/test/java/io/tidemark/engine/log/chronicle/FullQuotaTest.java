@@ -2,9 +2,9 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.BatchCount;
-import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
-import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
+import io.tidemark.engine.log.chronicle.space.ForwardingSpace;
+import io.tidemark.engine.log.chronicle.space.PosixSpace;
+import io.tidemark.engine.log.chronicle.space.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

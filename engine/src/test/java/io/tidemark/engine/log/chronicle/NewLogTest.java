@@ -9,7 +9,7 @@ import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
-import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
+import io.tidemark.engine.log.chronicle.space.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -12,7 +12,7 @@ import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.Platform;
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
+import io.tidemark.engine.log.chronicle.space.PortableSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.tidemark.engine.log.chronicle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

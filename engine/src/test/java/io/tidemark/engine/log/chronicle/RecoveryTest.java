@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.chronicle.internal.files.Envelope;
-import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
-import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
-import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
+import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.space.PosixSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.LogRepair;
+import io.tidemark.engine.log.LogRepair.Range;
+import io.tidemark.engine.log.LogRepair.Stamped;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.internal.LogRepair;
-import io.tidemark.engine.log.internal.LogRepair.Range;
-import io.tidemark.engine.log.internal.LogRepair.Stamped;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

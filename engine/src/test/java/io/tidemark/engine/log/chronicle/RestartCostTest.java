@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
-import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
+import io.tidemark.engine.log.chronicle.space.PortableSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,12 +3,12 @@ package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.LogConfig;
-import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
-import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;
-import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
-import io.tidemark.engine.log.chronicle.internal.space.Volume;
+import io.tidemark.engine.log.chronicle.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
+import io.tidemark.engine.log.chronicle.space.PortableSpace;
+import io.tidemark.engine.log.chronicle.space.SpaceReserve;
+import io.tidemark.engine.log.chronicle.space.SpaceSource;
+import io.tidemark.engine.log.chronicle.space.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

@@ -7,7 +7,7 @@ import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import io.tidemark.record.Compression;
 import java.io.IOException;
 import java.nio.file.Path;

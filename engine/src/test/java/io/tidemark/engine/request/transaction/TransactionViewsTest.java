@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.TransactionHost;
+import io.tidemark.engine.runtime.coordinator.TransactionHost;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.StateRecord;
 import io.tidemark.engine.transaction.Transactions;

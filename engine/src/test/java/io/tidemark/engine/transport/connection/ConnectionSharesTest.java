@@ -12,7 +12,6 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.security.acl.AclAuthorizer;
-import io.tidemark.engine.transport.internal.WorkTurn;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.wire.ConnectionKind;
 import java.lang.management.ManagementFactory;

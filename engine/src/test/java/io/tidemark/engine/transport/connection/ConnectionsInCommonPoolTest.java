@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tidemark.disk.Descriptors;
+import io.tidemark.engine.memory.FullLedger;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.memory.internal.FullLedger;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Principal;
-import io.tidemark.internal.Descriptors;
 import io.tidemark.wire.ConnectionKind;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ package io.tidemark.engine.transport.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.tidemark.disk.Descriptors;
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.internal.Descriptors;
 import io.tidemark.wire.ConnectionKind;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control.balance;
 
+import io.tidemark.metadata.control.BrokerIds;
 import io.tidemark.metadata.control.balance.Plan.Partition;
-import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.PartitionImage;
-import io.tidemark.metadata.image.internal.SiteLayout;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.SiteLayout;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.MoveGoal;
 import io.tidemark.v1.SiteAdoptionRecord;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.BalancerMoveRecord;
 import io.tidemark.v1.BalancerSettings;

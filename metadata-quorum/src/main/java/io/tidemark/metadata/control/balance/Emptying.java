@@ -3,7 +3,7 @@ package io.tidemark.metadata.control.balance;
 
 import io.tidemark.metadata.control.balance.Plan.Partition;
 import io.tidemark.metadata.image.PartitionImage;
-import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.SiteLayout;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.MoveGoal;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control.balance;
 
-import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.SiteLayout;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.metadata.control.balance.Plan.Partition;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.Sites;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.v1.MoveGoal;
 import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;

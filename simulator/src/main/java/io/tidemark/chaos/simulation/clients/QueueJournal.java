@@ -13,7 +13,7 @@ import io.tidemark.chaos.simulation.cluster.SimRequests;
 import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;

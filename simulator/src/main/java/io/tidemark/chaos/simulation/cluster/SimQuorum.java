@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
+import io.tidemark.metadata.command.BeginTerm;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.ProbeResult;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayDeque;

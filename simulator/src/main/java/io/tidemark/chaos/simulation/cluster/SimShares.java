@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
-import io.tidemark.engine.group.internal.share.ShareSettings;
-import io.tidemark.engine.memory.internal.Account;
-import io.tidemark.engine.request.internal.share.MetadataBarrier;
-import io.tidemark.engine.request.internal.share.ShareNodeSettings;
-import io.tidemark.engine.request.internal.share.ShareParts;
-import io.tidemark.engine.request.internal.share.ShareRequests;
-import io.tidemark.engine.runtime.GroupHost;
-import io.tidemark.engine.runtime.TransactionPeers;
-import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
+import io.tidemark.engine.group.share.ShareSettings;
+import io.tidemark.engine.memory.Account;
+import io.tidemark.engine.request.share.MetadataBarrier;
+import io.tidemark.engine.request.share.ShareNodeSettings;
+import io.tidemark.engine.request.share.ShareParts;
+import io.tidemark.engine.request.share.ShareRequests;
+import io.tidemark.engine.runtime.coordinator.CoordinatorThread;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
+import io.tidemark.engine.runtime.coordinator.TransactionPeers;
 import io.tidemark.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.Map;

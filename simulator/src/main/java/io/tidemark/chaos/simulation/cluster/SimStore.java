@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
-import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierStore;
+import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierStore;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
-import io.tidemark.engine.runtime.TransactionPeers;
+import io.tidemark.engine.runtime.coordinator.TransactionPeers;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;

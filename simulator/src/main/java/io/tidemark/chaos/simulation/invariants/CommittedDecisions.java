@@ -4,7 +4,7 @@ package io.tidemark.chaos.simulation.invariants;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.Truth;
-import io.tidemark.engine.runtime.TransactionTopic;
+import io.tidemark.engine.runtime.coordinator.TransactionTopic;
 import io.tidemark.engine.transaction.Transactions;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;

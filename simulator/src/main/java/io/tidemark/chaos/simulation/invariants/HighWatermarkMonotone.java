@@ -5,7 +5,7 @@ import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.image.Tiers;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TierStatus;

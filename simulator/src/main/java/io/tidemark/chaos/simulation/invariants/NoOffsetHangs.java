@@ -9,7 +9,7 @@ import io.tidemark.engine.group.GroupRecord;
 import io.tidemark.engine.group.GroupRecordCodec;
 import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.group.PendingOffsets;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;

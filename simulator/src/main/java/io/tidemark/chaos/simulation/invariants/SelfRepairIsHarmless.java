@@ -5,8 +5,8 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.internal.Sites;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@
 package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.tier.internal.TierEpochs;
+import io.tidemark.engine.tier.TierEpochs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

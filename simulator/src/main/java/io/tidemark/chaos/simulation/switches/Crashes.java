@@ -6,7 +6,7 @@ import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.mirror.sync.LinkStep;
-import io.tidemark.mirror.sync.internal.switches.SwitchRequest;
+import io.tidemark.mirror.sync.switches.SwitchRequest;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

@@ -7,7 +7,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
 
 import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
-import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.MirrorLink;

@@ -21,7 +21,7 @@ import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.sync.LinkException;
-import io.tidemark.mirror.sync.internal.switches.SwitchRequest.Done;
+import io.tidemark.mirror.sync.switches.SwitchRequest.Done;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;

@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.admin;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.AnyNodeCalls;
+import io.tidemark.client.metadata.AnyNodeCalls.Question;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientKeys;
+import io.tidemark.client.metadata.ClusterMetadata;
+import io.tidemark.client.metadata.Connections;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.metadata.UnaryCall;
+import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.ChangeRetractionsRequest;
+import io.tidemark.v1.ChangeRetractionsResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ListRetractionsRequest;
+import io.tidemark.v1.ListRetractionsResponse;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+
+/** The calls on retractions. They block, and fail with {@link TidemarkException}. Thread-safe. */
+public final class RetractionClient implements AutoCloseable {
+    private static final int POLL_TIMEOUT_MS = 2_000;
+    private static final int PAUSE_NS = 20_000_000;
+
+    /** Names no topic, so the response has only the broker's index. */
+    private static final ListRetractionsRequest PROBE =
+            ListRetractionsRequest.newBuilder().addTopicIds(ByteString.EMPTY).build();
+
+    private final Connections connections;
+    private final ClusterMetadata metadata;
+    private final AnyNodeCalls calls;
+    private final int timeoutMs;
+
+    public RetractionClient(ClientConfig config) {
+        this.connections = Connections.of(config);
+        this.metadata = new ClusterMetadata(config, connections);
+        this.calls = new AnyNodeCalls(metadata, connections);
+        this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
+    }
+
+    /** The retractions of these topics, or of all if none is given. Empty for a cluster that predates them. */
+    public List<Retraction> list(Collection<ByteString> topicIds) {
+        return list(ListRetractionsRequest.newBuilder().addAllTopicIds(topicIds).build())
+                .getRetractionsList();
+    }
+
+    /** All pages in one response, with the lowest of their indices. */
+    public ListRetractionsResponse list(ListRetractionsRequest request) {
+        ListRetractionsResponse.Builder all = page(request).toBuilder();
+        while (!all.getNextPage().isEmpty()) {
+            ListRetractionsResponse next =
+                    page(request.toBuilder().setPage(all.getNextPage()).build());
+            if (!next.getSupported()) {
+                throw new TidemarkException(
+                        ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE,
+                        "list retractions: a broker with older metadata responded; try again",
+                        Outcome.NOT_WRITTEN);
+            }
+            all.addAllRetractions(next.getRetractionsList())
+                    .setNextPage(next.getNextPage())
+                    .setMetadataIndex(Math.min(all.getMetadataIndex(), next.getMetadataIndex()));
+        }
+        return all.build();
+    }
+
+    private ListRetractionsResponse page(ListRetractionsRequest request) {
+        ListRetractionsResponse response;
+        try {
+            response = calls.ask(
+                            new Question<>(
+                                    "list retractions",
+                                    AdminServiceGrpc.getListRetractionsMethod(),
+                                    request,
+                                    ListRetractionsResponse::getError),
+                            timeoutMs)
+                    .value();
+        } catch (TidemarkException e) {
+            // Only a node that predates the RPC finds the probe invalid.
+            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST
+                    && (request.equals(PROBE) || !page(PROBE).getSupported())) {
+                return ListRetractionsResponse.getDefaultInstance();
+            }
+            throw e;
+        }
+        require(response.getError(), "list retractions: " + response.getErrorMessage());
+        return response;
+    }
+
+    /** Throws if the cluster would refuse the change. */
+    public void validate(RetractionChange change, List<Retraction> retractions) {
+        submit(change, retractions, true);
+    }
+
+    /**
+     * Returns once every unfenced broker applies the change. A failure with an unknown outcome may be repeated.
+     *
+     * @return the fenced brokers that do not show it; they may be down, or serve consumers with older metadata
+     */
+    public List<Integer> change(RetractionChange change, List<Retraction> retractions) {
+        long index = submit(change, retractions, false);
+        long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
+        for (List<Integer> behind = behind(index, false); !behind.isEmpty(); behind = behind(index, false)) {
+            if (MonotonicClock.nowMs() >= deadlineMs || Thread.currentThread().isInterrupted()) {
+                throw new TidemarkException(
+                        ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
+                        "the change of retractions is stored, but the brokers " + behind
+                                + " have not confirmed that they apply it; check them with `tidemark cluster health`",
+                        Outcome.UNKNOWN);
+            }
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        return behind(index, true);
+    }
+
+    private long submit(RetractionChange change, List<Retraction> retractions, boolean validateOnly) {
+        if (!page(PROBE).getSupported()) {
+            require(
+                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "retractions need feature level 12; upgrade every node, and run `tidemark features upgrade`");
+        }
+        ChangeRetractionsRequest request = ChangeRetractionsRequest.newBuilder()
+                .setChange(change)
+                .addAllRetractions(retractions)
+                .setValidateOnly(validateOnly)
+                .build();
+        ChangeRetractionsResponse response = calls.ask(
+                        new Question<>(
+                                "change retractions",
+                                AdminServiceGrpc.getChangeRetractionsMethod(),
+                                request,
+                                ChangeRetractionsResponse::getError),
+                        timeoutMs)
+                .value();
+        require(response.getError(), response.getErrorMessage());
+        return response.getMetadataIndex();
+    }
+
+    /** The fenced or the unfenced brokers that have not shown this index. A decommissioned one has no records. */
+    private List<Integer> behind(long index, boolean fenced) {
+        List<BrokerDescription> brokers =
+                RegisteredBrokers.of(calls, "confirm the stored change of retractions", timeoutMs);
+        Map<Integer, CompletableFuture<Boolean>> polls = new TreeMap<>();
+        brokers.stream()
+                .filter(broker -> broker.getFenced() == fenced && !(fenced && broker.getDecommissioned()))
+                .forEach(broker -> polls.put(
+                        broker.getBrokerId(),
+                        UnaryCall.start(
+                                        connections.channel(NodeAddress.of(broker.getEndpoint()), Lane.CONTROL),
+                                        AdminServiceGrpc.getListRetractionsMethod(),
+                                        PROBE,
+                                        POLL_TIMEOUT_MS)
+                                .handle((response, failure) ->
+                                        failure == null && response.getMetadataIndex() >= index)));
+        List<Integer> behind = new ArrayList<>(polls.keySet());
+        behind.removeIf(brokerId -> polls.getOrDefault(brokerId, CompletableFuture.completedFuture(false))
+                .join());
+        return behind;
+    }
+
+    private static void require(ErrorCode error, String message) {
+        if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
+            boolean mayApply =
+                    error == ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE || error == ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
+            throw new TidemarkException(error, message, mayApply ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
+        }
+    }
+
+    @Override
+    public void close() {
+        metadata.close();
+        connections.close();
+    }
+}

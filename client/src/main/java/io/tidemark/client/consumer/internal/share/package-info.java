@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The sessions of a share consumer, without threads or I/O, so that the simulator can run them. Not a public API. */
-@NullMarked
-package io.tidemark.client.consumer.internal.share;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.schema;
+
+import java.io.IOException;
+import java.io.Writer;
+
+/** Reads the payloads of one schema. Thread-safe. */
+interface PayloadReader {
+    /** How deeply a record's values may be nested. */
+    int DEPTH_MAX = 64;
+
+    /** Printing a number takes more than linear time. */
+    int DECIMAL_BYTES_MAX = 128;
+
+    String format();
+
+    /** Writes the bytes from {@code start} to the end as JSON on one line. */
+    void toJson(byte[] bytes, int start, Writer out) throws IOException;
+
+    static void checkDepth(int depth) throws UndecodableException {
+        if (depth > DEPTH_MAX) {
+            throw new UndecodableException("the record is nested more than " + DEPTH_MAX + " levels deep");
+        }
+    }
+}

@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker.config;
+
+import io.tidemark.config.Setting;
+import io.tidemark.text.TextFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Merges a node's file, environment and overrides, and reports all their problems together. */
+public final class ConfigSources {
+    private static final int PROBLEMS_SHOWN_MAX = 100;
+
+    private final Map<String, String> values = new TreeMap<>();
+    private final Map<String, String> origins = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
+
+    private ConfigSources() {}
+
+    /** Reads all sources and checks each value. Each source overrides those before it. Required settings may still be missing. */
+    public static ConfigSources of(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
+            throws InvalidConfig {
+        ConfigSources sources = new ConfigSources();
+        if (file != null) {
+            sources.add(read(file), file.toString());
+        }
+        for (Setting<?> setting : ConfigKey.ALL.all()) {
+            String value = environment.get(ConfigKey.variable(setting));
+            if (value != null) {
+                sources.add(Map.of(setting.name(), value), ConfigKey.variable(setting));
+            }
+        }
+        new TreeMap<>(environment).forEach((variable, value) -> {
+            String key = ListenerOverrides.keyOf(variable);
+            if (key != null) {
+                sources.add(Map.of(key, value), variable);
+            }
+        });
+        sources.add(overrides, "--set");
+        Placeholders.expand(sources.values, environment);
+        KafkaVoters.complete(sources.values, sources.warnings);
+        sources.dropUnused();
+        sources.missing().forEach(setting -> sources.values.remove(setting.name()));
+        sources.validate();
+        return sources;
+    }
+
+    /** One line for each assumption, and for each kind of key that has no effect. Those keys' values are never shown. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private void dropUnused() {
+        Map<String, List<String>> byReason = new LinkedHashMap<>();
+        for (String name : values.keySet()) {
+            String reason = UnusedKeys.reason(name, values);
+            if (reason != null) {
+                byReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(name);
+            }
+        }
+        byReason.forEach((reason, names) -> {
+            names.forEach(values::remove);
+            warnings.add(String.join(", ", names) + (names.size() == 1 ? " has" : " have") + " no effect: " + reason);
+        });
+    }
+
+    public Map<String, String> values() {
+        return ConfigKey.ALL.canonical(values);
+    }
+
+    /** The final values, with valid ones on top that were derived from the others. */
+    public Map<String, String> complete(Map<String, String> derived) throws InvalidConfig {
+        values.putAll(derived);
+        // Reported last, because a missing key is often a misspelled one.
+        List<Setting<?>> missing = missing();
+        if (!missing.isEmpty()) {
+            throw new InvalidConfig(missing.stream()
+                            .map(setting -> setting.name() + " is not set")
+                            .collect(Collectors.joining(", "))
+                    + "; use the config file, --set or an environment variable such as "
+                    + ConfigKey.variable(missing.get(0))
+                    + (missing.contains(ConfigKey.CONTROLLER_QUORUM_VOTERS)
+                            ? "; list every voter as ID@HOST:QUORUM_PORT:PORT"
+                            : ""));
+        }
+        return values();
+    }
+
+    private static Map<String, String> read(Path file) throws InvalidConfig {
+        try {
+            return TextFiles.readProperties(file);
+        } catch (IOException e) {
+            throw new InvalidConfig(
+                    String.valueOf(e.getMessage()).replaceFirst("^cannot read ", "cannot read config file "));
+        }
+    }
+
+    private void add(Map<String, String> given, String origin) {
+        List<String> untranslatable = new ArrayList<>();
+        KafkaProperties.translate(given, untranslatable).forEach((name, value) -> {
+            values.put(ListenerOverrides.canonicalKey(name), value);
+            origins.put(ListenerOverrides.canonicalKey(name), origin);
+        });
+        untranslatable.forEach(problem -> problems.add(origin + ": " + problem));
+    }
+
+    /** Records the problems of one value. Returns that of a listener in canonical form, and any other unchanged. */
+    private String checked(String name, String value) {
+        if (!name.startsWith(ListenerOverrides.PREFIX)) {
+            ConfigKey.ALL
+                    .problems(Map.of(name, value))
+                    .forEach(problem -> problems.add(origins.getOrDefault(name, "derived") + ": " + problem));
+            return value;
+        }
+        try {
+            return ListenerOverrides.canonicalValue(name, value);
+        } catch (IllegalArgumentException invalid) {
+            problems.add(origins.get(name) + ": " + invalid.getMessage());
+            return value;
+        }
+    }
+
+    private List<Setting<?>> missing() {
+        return ConfigKey.ALL.all().stream()
+                .filter(setting -> setting.defaultText() == null
+                        && values.getOrDefault(setting.name(), "").isEmpty())
+                .toList();
+    }
+
+    private void validate() throws InvalidConfig {
+        values.replaceAll(this::checked);
+        if (problems.size() == 1) {
+            throw new InvalidConfig(problems.get(0));
+        }
+        if (!problems.isEmpty()) {
+            throw new InvalidConfig(problems.stream()
+                    .limit(PROBLEMS_SHOWN_MAX)
+                    .collect(Collectors.joining(
+                            "\n  ", "the configuration has " + problems.size() + " problems:\n  ", "")));
+        }
+    }
+}

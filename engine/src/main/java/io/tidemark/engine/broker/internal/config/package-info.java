@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Defines, loads and checks the settings of a node. */
-@NullMarked
-package io.tidemark.engine.broker.internal.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Memory mappings of segment files, and the holds that readers take on them. */
-@NullMarked
-package io.tidemark.engine.log.chronicle.internal.mapping;
-
-import org.jspecify.annotations.NullMarked;

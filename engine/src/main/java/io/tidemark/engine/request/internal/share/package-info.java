@@ -1,9 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/**
- * Share groups on a partition's leader: sessions, fetches, acknowledgements, the writes of their state, and dead letters. All of it
- * runs on the broker's share thread. Not a public API.
- */
-@NullMarked
-package io.tidemark.engine.request.internal.share;
-
-import org.jspecify.annotations.NullMarked;

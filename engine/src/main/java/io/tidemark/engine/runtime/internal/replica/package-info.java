@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** What a broker tracks and reports about its replicas. */
-@NullMarked
-package io.tidemark.engine.runtime.internal.replica;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.command.internal;
-
-import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.v1.ChangeRetractions;
-
-/** Changes retractions atomically. */
-public record AlterRetractions(ChangeRetractions change) implements ClusterCommand.Extension {}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
+import java.util.List;
+
+/** Whether a group can be copied as the type that it has in the source. */
+public final class GroupTypes {
+    private GroupTypes() {}
+
+    /**
+     * Why the offsets cannot be committed here; empty if they can. A position under the wrong type would look copied, and its
+     * consumers could not join.
+     */
+    public static String obstacle(List<SourceOffset> offsets, DescribeGroupResponse local, int featureLevel) {
+        boolean isShare = offsets.stream().anyMatch(offset -> offset.share() != null);
+        if (isShare && featureLevel < FeatureLevel.SHARE_GROUPS) {
+            return "it is a share group, which needs feature level " + FeatureLevel.SHARE_GROUPS
+                    + " here; run `tidemark features upgrade`, or exclude the group";
+        }
+        boolean exists = local.getOffsetsCount() > 0 || !local.getProtocol().isEmpty();
+        // The coordinator converts what an older release has copied as a consumer group.
+        boolean isConverted = isShare
+                && local.getOffsetsCount() > 0
+                && local.getOffsetsList().stream().allMatch(CommittedOffset::getMirrored);
+        if (exists
+                && !isConverted
+                && local.getMembersCount() == 0
+                && isShare != local.getProtocol().equals("share")) {
+            return "it is a " + type(isShare) + " in the source and a " + type(!isShare)
+                    + " here; delete it here, or exclude it";
+        }
+        return "";
+    }
+
+    private static String type(boolean isShare) {
+        return isShare ? "share group" : "consumer group";
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.disk;
+
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.Optional;
+
+/** Explains the failure of an operation in a node's data directory. Java's message is often only the path. */
+public final class FileFaults {
+    private static final int CAUSES_MAX = 16;
+    private static final String DENIED = "Permission denied";
+    private static final String READ_ONLY = "Read-only file system";
+
+    private FileFaults() {}
+
+    /** The cause and the remedy if the node may not use a file, and otherwise the failure's message. */
+    public static String describe(Throwable failure) {
+        return refusal(failure)
+                .orElse(
+                        failure instanceof FileSystemException file && file.getReason() == null
+                                ? failure.getClass().getSimpleName() + ": " + failure.getMessage()
+                                : String.valueOf(failure.getMessage()));
+    }
+
+    /** The cause and the remedy if the failure comes from a file's permissions or its mount. The data is then intact. */
+    public static Optional<String> refusal(Throwable failure) {
+        Optional<String> found = Optional.empty();
+        Throwable cause = failure;
+        for (int i = 0; cause != null && i < CAUSES_MAX && found.isEmpty(); i++, cause = cause.getCause()) {
+            if (cause instanceof FileSystemException file) {
+                String reason = cause instanceof AccessDeniedException ? DENIED : String.valueOf(file.getReason());
+                found = refusal(String.valueOf(file.getFile()), reason);
+            }
+        }
+        return found;
+    }
+
+    private static Optional<String> refusal(String file, String reason) {
+        return switch (reason) {
+            case DENIED ->
+                Optional.of("permission denied: " + file
+                        + "; make log.dirs writable for the node's user or group, for example with 'chown -R'");
+            case READ_ONLY ->
+                Optional.of("read-only file system: " + file
+                        + "; check the mount and the kernel's log, and under systemd add log.dirs to ReadWritePaths");
+            default -> Optional.empty();
+        };
+    }
+}

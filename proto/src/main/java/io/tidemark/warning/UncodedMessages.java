@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.warning;
+
+import io.tidemark.v1.PlanWarning;
+
+/**
+ * The only place that reads a decision from one of Tidemark's own messages. Release 0.4.0 and older send and store these without
+ * a code, and so does a cluster below feature level 12. Those releases match the same phrases, so the messages must keep them.
+ */
+public final class UncodedMessages {
+    /** Begins the warnings that make a failover exit with 3 because of transactions. */
+    public static final String AT_RISK = "Transactions are at risk. ";
+
+    /** Begins the warnings about changes of access that only the old source has. */
+    public static final String ACCESS_DIFFERS = "Access differs: ";
+
+    /** Begins the reason of a copy that stopped because its source lost records. */
+    public static final String TRUNCATED = "the source was truncated";
+
+    private UncodedMessages() {}
+
+    static PlanWarning warning(String sentence) {
+        if (sentence.startsWith(AT_RISK)) {
+            return WarningCode.TRANSACTIONS_AT_RISK.of(sentence);
+        }
+        return (sentence.startsWith(ACCESS_DIFFERS) ? WarningCode.ACCESS_DIFFERS : WarningCode.UNCLASSIFIED)
+                .of(sentence);
+    }
+
+    /** Whether a controller has refused partitions because of a user's share. */
+    public static boolean isShareRefusal(String message) {
+        return message.contains(" has used up its share of the partitions of broker ");
+    }
+
+    /** Whether a stored stop reason says that the source lost records. The only other reason is expired tombstones. */
+    public static boolean isTruncation(String stopReason) {
+        return stopReason.startsWith(TRUNCATED);
+    }
+}
