@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
-import io.tidemark.chaos.invariant.RunInvariant;
 import io.tidemark.chaos.runner.Run;
 import io.tidemark.chaos.runner.RunResult;
 import io.tidemark.chaos.security.SecurityWorkload;
 import io.tidemark.chaos.transaction.TransactionWorkload;
+import io.tidemark.simulator.invariant.RunInvariant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

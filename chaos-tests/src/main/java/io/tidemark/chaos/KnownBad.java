@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
-import io.tidemark.chaos.mutation.AgentJar;
-import io.tidemark.chaos.mutation.Mutant;
-import io.tidemark.chaos.mutation.Mutants;
 import io.tidemark.chaos.runner.Run;
 import io.tidemark.chaos.runner.RunResult;
 import io.tidemark.chaos.runner.Runner;
 import io.tidemark.chaos.runner.Workload;
+import io.tidemark.simulator.mutation.AgentJar;
+import io.tidemark.simulator.mutation.Mutant;
+import io.tidemark.simulator.mutation.Mutants;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;

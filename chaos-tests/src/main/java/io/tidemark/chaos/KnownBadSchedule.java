@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
-import io.tidemark.chaos.mutation.Mutant;
-import io.tidemark.chaos.mutation.Mutants;
-import io.tidemark.chaos.mutation.PlainFaults;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.simulator.mutation.Mutant;
+import io.tidemark.simulator.mutation.Mutants;
+import io.tidemark.simulator.mutation.PlainFaults;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

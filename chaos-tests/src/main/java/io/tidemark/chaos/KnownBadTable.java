@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos;
 
-import io.tidemark.chaos.mutation.Mutant;
 import io.tidemark.chaos.runner.RunResult;
+import io.tidemark.simulator.mutation.Mutant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

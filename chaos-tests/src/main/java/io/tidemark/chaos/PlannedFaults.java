@@ -2,7 +2,7 @@
 package io.tidemark.chaos;
 
 import io.tidemark.chaos.fault.Nemesis;
-import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.simulator.history.FaultRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,10 +3,10 @@ package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.FaultRecord;
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.RunRecord;
 import io.tidemark.chaos.runner.Runner;
+import io.tidemark.simulator.history.FaultRecord;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,11 +4,11 @@ package io.tidemark.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.chaos.mutation.Mutant;
 import io.tidemark.chaos.process.Storage;
 import io.tidemark.chaos.runner.Run;
 import io.tidemark.chaos.runner.RunResult;
 import io.tidemark.chaos.runner.Runner;
+import io.tidemark.simulator.mutation.Mutant;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ package io.tidemark.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.fault.Nemesis;
-import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.chaos.process.ClusterSetup;
+import io.tidemark.simulator.history.FaultRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

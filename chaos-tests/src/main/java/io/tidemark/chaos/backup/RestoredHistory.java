@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.backup;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.SendOperation;
-import io.tidemark.chaos.invariant.AcknowledgedRecordsSurvive;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.SendOperation;
+import io.tidemark.simulator.invariant.AcknowledgedRecordsSurvive;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
-import io.tidemark.chaos.history.NodeSample;
-import io.tidemark.chaos.history.PartitionSample;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.StateWatch;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.Pause;
+import io.tidemark.simulator.history.NodeSample;
+import io.tidemark.simulator.history.PartitionSample;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.PartitionRecord;

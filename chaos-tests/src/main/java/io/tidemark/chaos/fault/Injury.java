@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
-import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.simulator.history.FaultRecord;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
-import io.tidemark.chaos.history.PartitionSample;
+import io.tidemark.simulator.history.PartitionSample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

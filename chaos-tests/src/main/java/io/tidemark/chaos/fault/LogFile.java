@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
-import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.engine.log.chronicle.LogInspector;
 import io.tidemark.engine.log.chronicle.StoredRecord;
+import io.tidemark.simulator.history.FaultRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.process;
 
-import io.tidemark.chaos.history.ReplicaLog;
-import io.tidemark.chaos.history.StoredBatch;
-import io.tidemark.chaos.history.StoredRecord;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore;
@@ -14,6 +11,9 @@ import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.simulator.history.ReplicaLog;
+import io.tidemark.simulator.history.StoredBatch;
+import io.tidemark.simulator.history.StoredRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

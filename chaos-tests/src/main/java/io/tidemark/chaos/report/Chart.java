@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.charts.Markup;
 import io.tidemark.charts.Scale;
 import io.tidemark.charts.SvgCanvas;
 import io.tidemark.charts.SvgCanvas.Point;
+import io.tidemark.simulator.history.FaultRecord;
 import java.util.List;
 import java.util.stream.IntStream;
 

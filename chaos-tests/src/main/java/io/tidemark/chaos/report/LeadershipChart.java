@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.history.NodeSample;
-import io.tidemark.chaos.history.PartitionSample;
-import io.tidemark.chaos.history.RunRecord;
+import io.tidemark.simulator.history.NodeSample;
+import io.tidemark.simulator.history.PartitionSample;
+import io.tidemark.simulator.history.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.RunRecord;
-import io.tidemark.chaos.history.SendOperation;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.RunRecord;
+import io.tidemark.simulator.history.SendOperation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.history.FaultRecord;
-import io.tidemark.chaos.history.RunRecord;
 import io.tidemark.charts.Markup;
+import io.tidemark.simulator.history.FaultRecord;
+import io.tidemark.simulator.history.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

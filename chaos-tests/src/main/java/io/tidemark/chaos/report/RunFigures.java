@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.history.FaultRecord;
-import io.tidemark.chaos.history.NodeSample;
-import io.tidemark.chaos.history.Operation;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PartitionSample;
-import io.tidemark.chaos.history.RunRecord;
-import io.tidemark.chaos.history.SendOperation;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.FaultRecord;
+import io.tidemark.simulator.history.NodeSample;
+import io.tidemark.simulator.history.Operation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PartitionSample;
+import io.tidemark.simulator.history.RunRecord;
+import io.tidemark.simulator.history.SendOperation;
+import io.tidemark.simulator.history.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

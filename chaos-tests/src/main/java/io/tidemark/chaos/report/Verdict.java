@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.history.FaultRecord;
-import io.tidemark.chaos.history.RunRecord;
-import io.tidemark.chaos.invariant.RunInvariant;
+import io.tidemark.simulator.history.FaultRecord;
+import io.tidemark.simulator.history.RunRecord;
+import io.tidemark.simulator.invariant.RunInvariant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.seam;
 
-import io.tidemark.chaos.mutation.AgentJar;
+import io.tidemark.simulator.mutation.AgentJar;
 import java.io.IOException;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;

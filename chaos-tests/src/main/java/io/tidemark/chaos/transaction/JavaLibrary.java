@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.transaction;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.ConsumerGroupMetadata;
@@ -12,6 +10,8 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.RecordMetadata;
 import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.transaction;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.isolation.Findings;
-import io.tidemark.chaos.isolation.IsolationChecker;
-import io.tidemark.chaos.isolation.Read;
-import io.tidemark.chaos.isolation.Transaction;
-import io.tidemark.chaos.isolation.TransactionHistory;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.workload.KafkaConfigs;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.isolation.Findings;
+import io.tidemark.simulator.isolation.IsolationChecker;
+import io.tidemark.simulator.isolation.Read;
+import io.tidemark.simulator.isolation.Transaction;
+import io.tidemark.simulator.isolation.TransactionHistory;
 import io.tidemark.wire.ReservedNames;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.transaction;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.isolation.Read;
-import io.tidemark.chaos.isolation.Transaction;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.isolation.Read;
+import io.tidemark.simulator.isolation.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

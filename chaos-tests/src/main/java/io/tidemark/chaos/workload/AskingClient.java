@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import java.util.List;
 
 /** A client that looks up the end offsets, start offsets and offsets by timestamp of partitions. */

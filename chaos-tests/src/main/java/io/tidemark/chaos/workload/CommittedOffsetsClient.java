@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.RecordMetadata;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;

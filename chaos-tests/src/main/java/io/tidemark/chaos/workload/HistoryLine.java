@@ -2,11 +2,11 @@
 package io.tidemark.chaos.workload;
 
 import com.google.gson.stream.JsonWriter;
-import io.tidemark.chaos.history.Operation;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.Operation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation;
+import io.tidemark.simulator.history.Step;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.Operation;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.Operation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.Step;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

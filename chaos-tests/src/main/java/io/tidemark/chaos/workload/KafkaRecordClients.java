@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation;
-import io.tidemark.chaos.history.RecordValues;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation;
+import io.tidemark.simulator.history.RecordValues;
+import io.tidemark.simulator.history.Step;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@
 package io.tidemark.chaos.workload;
 
 import io.grpc.StatusRuntimeException;
-import io.tidemark.chaos.history.Membership;
+import io.tidemark.simulator.history.Membership;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;

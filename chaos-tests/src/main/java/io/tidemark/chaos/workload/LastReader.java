@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.PollOperation.Seen;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

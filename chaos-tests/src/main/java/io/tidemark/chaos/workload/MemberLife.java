@@ -3,9 +3,6 @@ package io.tidemark.chaos.workload;
 
 import static io.tidemark.client.Outcome.NOT_WRITTEN;
 
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -13,6 +10,9 @@ import io.tidemark.client.consumer.ConsumerGroupMetadata;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.consumer.RebalanceListener;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

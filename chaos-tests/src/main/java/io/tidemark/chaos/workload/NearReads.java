@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Membership;
+import io.tidemark.simulator.history.Membership;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

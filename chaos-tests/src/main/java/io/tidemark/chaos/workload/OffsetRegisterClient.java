@@ -2,10 +2,10 @@
 package io.tidemark.chaos.workload;
 
 import io.grpc.StatusRuntimeException;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.CommittedOffset;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

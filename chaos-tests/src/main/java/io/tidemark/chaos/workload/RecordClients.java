@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,10 +3,10 @@ package io.tidemark.chaos.workload;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;

@@ -2,13 +2,13 @@
 package io.tidemark.chaos.workload;
 
 import io.grpc.StatusRuntimeException;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.Step;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;

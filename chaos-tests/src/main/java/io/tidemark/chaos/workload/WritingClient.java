@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.RecordValues;
-import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.RecordValues;
+import io.tidemark.simulator.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

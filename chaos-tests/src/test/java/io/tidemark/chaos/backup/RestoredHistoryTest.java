@@ -3,11 +3,11 @@ package io.tidemark.chaos.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.Operation;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.Operation;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -4,12 +4,12 @@ package io.tidemark.chaos.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
+import io.tidemark.simulator.history.FaultRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

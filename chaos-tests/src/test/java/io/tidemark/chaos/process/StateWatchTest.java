@@ -4,11 +4,11 @@ package io.tidemark.chaos.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.chaos.history.NodeSample;
-import io.tidemark.chaos.history.PartitionSample;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.observe.StateDump;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.simulator.history.NodeSample;
+import io.tidemark.simulator.history.PartitionSample;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,14 +3,14 @@ package io.tidemark.chaos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.ReplicaLog;
-import io.tidemark.chaos.history.StoredBatch;
-import io.tidemark.chaos.history.StoredRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
+import io.tidemark.simulator.history.ReplicaLog;
+import io.tidemark.simulator.history.StoredBatch;
+import io.tidemark.simulator.history.StoredRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

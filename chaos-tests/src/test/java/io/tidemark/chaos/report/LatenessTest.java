@@ -3,11 +3,11 @@ package io.tidemark.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.AtRest;
-import io.tidemark.chaos.history.Conditions;
-import io.tidemark.chaos.history.FaultRecord;
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.RunRecord;
+import io.tidemark.simulator.history.AtRest;
+import io.tidemark.simulator.history.Conditions;
+import io.tidemark.simulator.history.FaultRecord;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.RunRecord;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.tidemark.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.RunRecord;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,11 +3,11 @@ package io.tidemark.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.NodeSample;
-import io.tidemark.chaos.history.PartitionSample;
-import io.tidemark.chaos.history.PartitionSample.Offsets;
-import io.tidemark.chaos.history.RunRecord;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.NodeSample;
+import io.tidemark.simulator.history.PartitionSample;
+import io.tidemark.simulator.history.PartitionSample.Offsets;
+import io.tidemark.simulator.history.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,16 +3,16 @@ package io.tidemark.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.FaultRecord;
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.NodeSample;
-import io.tidemark.chaos.history.Operation;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PartitionSample;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.RunRecord;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.FaultRecord;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.NodeSample;
+import io.tidemark.simulator.history.Operation;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PartitionSample;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.RunRecord;
+import io.tidemark.simulator.history.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

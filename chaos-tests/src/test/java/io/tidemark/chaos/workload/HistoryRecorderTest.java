@@ -3,12 +3,12 @@ package io.tidemark.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.History;
-import io.tidemark.chaos.history.Operation.Function;
-import io.tidemark.chaos.history.Outcome;
-import io.tidemark.chaos.history.PollOperation.Seen;
-import io.tidemark.chaos.history.SendOperation;
-import io.tidemark.chaos.history.Step;
+import io.tidemark.simulator.history.History;
+import io.tidemark.simulator.history.Operation.Function;
+import io.tidemark.simulator.history.Outcome;
+import io.tidemark.simulator.history.PollOperation.Seen;
+import io.tidemark.simulator.history.SendOperation;
+import io.tidemark.simulator.history.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

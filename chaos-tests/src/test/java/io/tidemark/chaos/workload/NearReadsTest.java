@@ -3,7 +3,7 @@ package io.tidemark.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.history.Membership;
+import io.tidemark.simulator.history.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ package io.tidemark.chaos.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.chaos.history.RecordValues;
 import io.tidemark.engine.log.PinnedBatches;
+import io.tidemark.simulator.history.RecordValues;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
