@@ -14,27 +14,29 @@
   <modules>
     <module>build/seeds</module>
     <module>proto</module>
-    <module>pki</module>
-    <module>tls</module>
+    <module>libraries/base</module>
+    <module>libraries/pki</module>
+    <module>libraries/tls</module>
     <module>metadata-quorum</module>
-    <module>engine</module>
-    <module>client</module>
-    <module>diagnostics</module>
-    <module>console</module>
-    <module>backup</module>
-    <module>backup-stores</module>
-    <module>tier</module>
-    <module>mirror</module>
-    <module>simulator</module>
-    <module>kafka</module>
+    <module>engine/core</module>
+    <module>engine/broker</module>
+    <module>libraries/client</module>
+    <module>libraries/diagnostics</module>
+    <module>libraries/console</module>
+    <module>libraries/backup</module>
+    <module>libraries/backup-stores</module>
+    <module>engine/tier</module>
+    <module>engine/mirror</module>
+    <module>tests/simulator</module>
+    <module>engine/kafka</module>
     <module>testkit</module>
     <module>testcontainers</module>
-    <module>integration-tests</module>
+    <module>tests/integration</module>
     <module>cli</module>
-    <module>charts</module>
+    <module>tests/charts</module>
     <module>benchmarks</module>
     <module>chaos-tests</module>
-    <module>system-tests</module>
+    <module>tests/system</module>
   </modules>
 
   <properties>
@@ -127,6 +129,8 @@
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-bom</artifactId><version>${assertj.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-metadata-quorum</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-base</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId><version>${project.version}</version></dependency>

@@ -168,8 +168,8 @@
                 <resource><directory>src/main/distribution</directory></resource>
                 <resource><directory>src/main/data</directory><targetPath>data</targetPath></resource>
                 <resource><directory>${project.build.directory}/licenses</directory><targetPath>licenses</targetPath></resource>
-                <resource><directory>../console/target/licenses</directory><targetPath>licenses</targetPath></resource>
-                <resource><directory>../backup-stores/target/licenses</directory><targetPath>licenses</targetPath></resource>
+                <resource><directory>../libraries/console/target/licenses</directory><targetPath>licenses</targetPath></resource>
+                <resource><directory>../libraries/backup-stores/target/licenses</directory><targetPath>licenses</targetPath></resource>
               </resources>
             </configuration>
           </execution>
@@ -179,9 +179,9 @@
               <outputDirectory>${tidemark.home}/lib</outputDirectory>
               <resources>
                 <resource><directory>${project.build.directory}</directory><includes><include>${project.build.finalName}.jar</include></includes></resource>
-                <resource><directory>../console/target</directory><includes><include>schemas/*.jar</include></includes></resource>
-                <resource><directory>../backup-stores/target</directory><includes><include>stores/*.jar</include></includes></resource>
-                <resource><directory>../backup-stores/target</directory><includes><include>tidemark-backup-stores-${project.version}.jar</include></includes><targetPath>stores</targetPath></resource>
+                <resource><directory>../libraries/console/target</directory><includes><include>schemas/*.jar</include></includes></resource>
+                <resource><directory>../libraries/backup-stores/target</directory><includes><include>stores/*.jar</include></includes></resource>
+                <resource><directory>../libraries/backup-stores/target</directory><includes><include>tidemark-backup-stores-${project.version}.jar</include></includes><targetPath>stores</targetPath></resource>
               </resources>
             </configuration>
           </execution>

@@ -11,6 +11,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-proto</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-base</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>

@@ -6,7 +6,7 @@
   <packaging>pom</packaging>
   <name>Tidemark: Checkstyle</name>
   <description>Checks the sources of all modules. As a module of its own it runs beside the build and delays no other.</description>
-  <properties><styled.files>*/src/*/java/**/*.java,docs/**/src/*/java/**/*.java,build/kafka-suite/src/*/java/**/*.java</styled.files></properties>
+  <properties><styled.files>*/src/*/java/**/*.java,engine/*/src/*/java/**/*.java,libraries/*/src/*/java/**/*.java,tests/*/src/*/java/**/*.java,docs/**/src/*/java/**/*.java,build/kafka-suite/src/*/java/**/*.java</styled.files></properties>
   <build>
     <plugins>
       <plugin>
