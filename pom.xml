@@ -25,6 +25,7 @@
     <module>libraries/console</module>
     <module>libraries/backup</module>
     <module>libraries/backup-stores</module>
+    <module>libraries/repair</module>
     <module>engine/tier</module>
     <module>engine/mirror</module>
     <module>tests/simulator</module>
@@ -139,6 +140,7 @@
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tls</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-repair</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup-stores</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tier</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId><version>${project.version}</version></dependency>

@@ -31,6 +31,7 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-diagnostics</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-repair</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tier</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId></dependency>
@@ -72,6 +73,18 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The tests of the repair library and this module both compile the fixtures. A test jar would fail a build that skips tests. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots><root>${project.basedir}/src/test/java</root><root>${project.basedir}/../libraries/repair/src/fixtures/java</root></compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId></plugin>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
       <plugin>

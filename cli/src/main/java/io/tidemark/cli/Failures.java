@@ -7,6 +7,7 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.repair.RepairException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -35,6 +36,7 @@ final class Failures {
         if (failure instanceof CommandException
                 || failure instanceof TidemarkException
                 || failure instanceof BackupException
+                || failure instanceof RepairException
                 || failure instanceof StoreException) {
             return String.valueOf(failure.getMessage());
         }

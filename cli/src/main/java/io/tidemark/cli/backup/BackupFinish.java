@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.backup;
 
-import io.tidemark.cli.backup.FinishStep.Action;
 import io.tidemark.cli.terminal.ClusterAccess;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
@@ -11,6 +10,11 @@ import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.repair.finish.FinishPlanner;
+import io.tidemark.repair.finish.FinishRun;
+import io.tidemark.repair.finish.FinishSite;
+import io.tidemark.repair.finish.FinishStep;
+import io.tidemark.repair.finish.FinishStep.Action;
 import io.tidemark.warning.Names;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +84,8 @@ final class BackupFinish implements Callable<Integer> {
         List<ClientConfig> configs =
                 standbys.stream().map(BackupFinish::standbyConfig).toList();
         List<FinishSite> sites = new ArrayList<>();
-        try (FinishSite home = new FinishSite(session, common.clientConfig())) {
-            configs.forEach(config -> sites.add(new FinishSite(session, config)));
+        try (FinishSite home = site(common.clientConfig())) {
+            configs.forEach(config -> sites.add(site(config)));
             FinishPlanner planner = new FinishPlanner(home, sites, deletesDiscarded);
             List<FinishStep> plan = planner.plan(topics.patterns());
             List<String> others = planner.heldBeside(plan);
@@ -94,6 +98,10 @@ final class BackupFinish implements Callable<Integer> {
         } finally {
             sites.forEach(FinishSite::close);
         }
+    }
+
+    private FinishSite site(ClientConfig config) {
+        return new FinishSite(config, session.clients().admin(config), session.terminal());
     }
 
     private static ClientConfig standbyConfig(String text) {

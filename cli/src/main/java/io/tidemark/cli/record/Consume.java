@@ -4,7 +4,6 @@ package io.tidemark.cli.record;
 import io.tidemark.cli.offset.LastRecords;
 import io.tidemark.cli.offset.LogRanges;
 import io.tidemark.cli.offset.Position;
-import io.tidemark.cli.retraction.RetractedRecords;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
@@ -12,6 +11,7 @@ import io.tidemark.cli.terminal.GracefulStop;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.RegistryOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -24,6 +24,7 @@ import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.IsolationLevel;
 import io.tidemark.console.schema.RecordDecoder;
+import io.tidemark.repair.RetractedRecords;
 import io.tidemark.v1.ErrorCode;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -310,8 +311,10 @@ public final class Consume implements Callable<Integer> {
         }
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         try {
-            return new RetractedRecords(session.terminal(), writer(out)::write, maxRecords)
-                    .copy(config(Map.of()), id, topic, partition);
+            Terminal terminal = session.terminal();
+            RetractedRecords records =
+                    new RetractedRecords(terminal, writer(out)::write, maxRecords, () -> !terminal.isOutputGone());
+            return records.copy(config(Map.of()), id, topic, partition) ? ExitCode.OK : ExitCode.UNHEALTHY;
         } finally {
             out.flush();
         }

@@ -5,12 +5,17 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
-import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.repair.Findings;
+import io.tidemark.repair.GroupPositions;
+import io.tidemark.repair.PartitionTally;
+import io.tidemark.repair.Producers;
+import io.tidemark.repair.Scope;
+import io.tidemark.repair.Selection;
 import io.tidemark.text.Times;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.warning.Names;
-import io.tidemark.warning.Warnings;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,31 +110,15 @@ final class PlanText {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Prints the warnings, and throws if transactions may be split without the operator's consent. */
-    static void requireWhole(Terminal terminal, Findings findings, boolean allowsPartial) {
+    /** Prints the warnings, and then throws the refusal if there is one. */
+    static void warnOrRefuse(Terminal terminal, Scope scope, Findings findings, Optional<String> refusal) {
+        PlanWarnings.print(terminal, findings.others);
         findings.warnings.forEach(terminal::warn);
-        if (allowsPartial) {
+        if (scope.allowsPartial()) {
             PlanWarnings.print(terminal, findings.doubts);
-        } else if (!findings.doubts.isEmpty()) {
-            throw CommandException.failed(sentences(findings.doubts)
-                    + ". Nothing was changed; to proceed anyway, pass --allow-partial-transactions");
         }
-    }
-
-    static String sentences(List<PlanWarning> warnings) {
-        return String.join(". Also, ", Warnings.messages(warnings));
-    }
-
-    static CommandException nothingMatches(Selection selection, List<TransferPartition> partitions, Findings findings) {
-        String topics =
-                Names.brief(partitions.stream().map(TransferPartition::topic).toList());
-        List<PlanWarning> causes = findings.doubts.isEmpty() ? findings.others : findings.doubts;
-        return CommandException.failed("found no records " + selection.describe() + " in "
-                + (partitions.size() == 1 ? partitions.get(0) : topics) + ", so nothing was changed; "
-                + (causes.isEmpty()
-                        ? selection.isByTime()
-                                ? "times are UTC unless they have an offset, and are those of arrival, not the records' timestamps"
-                                : "see 'tidemark topic offsets'"
-                        : sentences(causes)));
+        if (refusal.isPresent()) {
+            throw CommandException.failed(refusal.get());
+        }
     }
 }

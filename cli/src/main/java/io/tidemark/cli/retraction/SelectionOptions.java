@@ -5,6 +5,9 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.TimeArgument;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.repair.LogScanner;
+import io.tidemark.repair.Scope;
+import io.tidemark.repair.Selection;
 import io.tidemark.text.Times;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ReservedNames;
@@ -60,10 +63,6 @@ final class SelectionOptions {
             names = "--allow-partial-transactions",
             description = "Proceed although a transaction may have records outside the selection, or is still open.")
     private boolean allowsPartial;
-
-    boolean allowsPartial() {
-        return allowsPartial;
-    }
 
     Selection parse(long nowMs) {
         if (partition != null && Set.copyOf(topics).size() > 1) {
@@ -126,8 +125,8 @@ final class SelectionOptions {
         }
     }
 
-    /** The chosen partitions, in order. */
-    List<TransferPartition> partitions(List<TopicDescription> all) {
+    /** The selection in the chosen partitions, in order. */
+    Scope scope(Selection selection, List<TopicDescription> all) {
         Map<String, TopicDescription> byName =
                 all.stream().collect(Collectors.toMap(TopicDescription::getName, topic -> topic));
         List<TransferPartition> chosen = new ArrayList<>();
@@ -146,6 +145,6 @@ final class SelectionOptions {
                     .filter(each -> partition == null || each.partition() == partition)
                     .forEach(chosen::add);
         }
-        return chosen;
+        return new Scope(chosen, selection, allowsPartial);
     }
 }

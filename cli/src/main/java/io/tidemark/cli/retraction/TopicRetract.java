@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.retraction;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ConsentOptions;
@@ -11,24 +10,17 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
-import io.tidemark.client.admin.Admin;
-import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.repair.Findings;
+import io.tidemark.repair.RepairTarget;
+import io.tidemark.repair.RetractionPlan;
+import io.tidemark.repair.Scope;
+import io.tidemark.repair.Selection;
 import io.tidemark.v1.PlanWarning;
-import io.tidemark.v1.RetractedSpan;
-import io.tidemark.v1.Retraction;
-import io.tidemark.v1.RetractionChange;
-import io.tidemark.warning.Names;
 import io.tidemark.wire.RetractedSpans;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +42,6 @@ import picocli.CommandLine.Option;
             "  tidemark topic retract orders --partition 2 --offsets 9100 --reason corrupt --yes"
         })
 public final class TopicRetract implements Callable<Integer> {
-    private static final int ID_CHARS = 12;
 
     private final Session session;
 
@@ -93,92 +84,31 @@ public final class TopicRetract implements Callable<Integer> {
                     "--reason has more than " + RetractedSpans.REASON_MAX_CHARS + " characters; shorten it");
         }
         ClientConfig config = cluster.clientConfig(Map.of());
-        String id = UUID.randomUUID().toString().replace("-", "").substring(0, ID_CHARS);
-        try (Admin admin = session.clients().admin(config);
-                RetractionClient retractions = new RetractionClient(config);
-                LogScanner scanner = new LogScanner(config, session.terminal()::progress)) {
-            List<TransferPartition> partitions = options.partitions(admin.describeTopics(List.of()));
-            Set<ByteString> topicIds =
-                    partitions.stream().map(TransferPartition::topicId).collect(Collectors.toSet());
-            // The search can take long, so a refusal of the topics or the user comes first.
-            retractions.validate(
-                    RetractionChange.RETRACTION_CHANGE_RETRACT,
-                    topicIds.stream().map(topic -> trial(id, topic)).toList());
-            List<String> warnings = new ArrayList<>();
-            GroupPositions groups = GroupPositions.query(session, config, topicIds, warnings::add);
-            Findings findings = new Survey(
-                            admin, scanner, partitions, selection, retractions.list(List.of()), options.allowsPartial())
-                    .run(groups, false);
-            findings.warnings.addAll(warnings);
-            requireChange(selection, partitions, findings);
-            Map<ByteString, String> names = partitions.stream()
-                    .collect(Collectors.toMap(
-                            TransferPartition::topicId, TransferPartition::topic, (first, same) -> first));
-            return finish(
-                    retractions,
-                    selection,
-                    findings,
-                    findings.rows(partitions, id, reason),
-                    LaggingCopies.recorded(admin),
-                    names);
+        try (RepairTarget target = session.repairTarget(config)) {
+            Scope scope = options.scope(selection, target.topics());
+            return finish(scope, new RetractionPlan(target, scope, reason));
         }
     }
 
-    private static Retraction trial(String id, ByteString topicId) {
-        return Retraction.newBuilder()
-                .setId(id)
-                .setTopicId(topicId)
-                .addSpans(RetractedSpan.newBuilder().setEndOffset(1))
-                .build();
-    }
-
-    static void requireChange(Selection selection, List<TransferPartition> partitions, Findings findings) {
-        if (findings.counts.isEmpty()) {
-            throw PlanText.nothingMatches(selection, partitions, findings);
-        } else if (findings.hasTooManySpans()) {
-            throw CommandException.failed(
-                    "the selection needs more than " + RetractedSpans.SPANS_MAX
-                            + " spans, the limit of one retraction, so nothing was changed; select fewer topics or producers at a time");
-        } else if (findings.alreadyHidden() == findings.records() + findings.aborted()) {
-            throw CommandException.failed("retraction " + Names.brief(findings.hiddenBy)
-                    + " already hides every record that was found, so nothing was changed; "
-                    + (findings.blocked.isEmpty()
-                            ? "see 'tidemark topic retractions'"
-                            : findings.doubts.get(0).getMessage()));
-        }
-    }
-
-    private int finish(
-            RetractionClient retractions,
-            Selection selection,
-            Findings findings,
-            List<Retraction> rows,
-            DescribeBackupsResponse recorded,
-            Map<ByteString, String> names) {
-        findings.others.addAll(LaggingCopies.mirrors(recorded, names));
+    private int finish(Scope scope, RetractionPlan plan) {
         Terminal terminal = session.terminal();
-        String id = rows.get(0).getId();
+        Selection selection = scope.selection();
+        Findings findings = plan.findings();
+        String id = plan.id();
         if (!output.isJson()) {
             terminal.line("Records " + selection.describe() + ":");
             PlanText.printPartitions(terminal, findings);
             PlanText.printClients(terminal, findings, "retraction");
-        }
-        boolean isRefused = !options.allowsPartial() && !findings.doubts.isEmpty();
-        if (output.isJson() && isRefused) {
+        } else if (plan.refusal().isPresent()) {
             terminal.json(new Result(null, false, PlanText.json(selection, findings, List.of())));
         }
-        PlanWarnings.print(terminal, findings.others);
-        PlanText.requireWhole(terminal, findings, options.allowsPartial());
-        retractions.validate(RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
+        PlanText.warnOrRefuse(terminal, scope, findings, plan.refusal());
         boolean isRetracted = consent.isConfirmed();
-        List<PlanWarning> lagging = new ArrayList<>();
+        List<PlanWarning> lagging = List.of();
         if (isRetracted) {
-            lagging.addAll(LaggingCopies.brokers(
-                    Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_RETRACT, rows)));
-            lagging.addAll(LaggingCopies.backups(
-                    recorded,
-                    names,
-                    rows.stream().collect(Collectors.toMap(Retraction::getTopicId, row -> Long.MAX_VALUE))));
+            lagging = plan.apply();
+        } else {
+            plan.validate();
         }
         if (output.isJson()) {
             terminal.json(

@@ -13,20 +13,20 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.repair.LaggingCopies;
+import io.tidemark.repair.LogStarts;
+import io.tidemark.repair.Producers;
 import io.tidemark.text.Times;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
-import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.wire.RetractedSpans;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,7 +118,8 @@ public final class TopicRetractions implements Callable<Integer> {
                     .thenComparing(Retraction::getId)
                     .thenComparing(Retraction::getTopic));
             LogStarts starts = new LogStarts();
-            List<Retraction> pruned = prune && !rows.isEmpty() ? prune(admin, retractions, rows, starts) : List.of();
+            List<Retraction> pruned =
+                    prune && !rows.isEmpty() ? starts.prune(admin, retractions, rows, session.terminal()) : List.of();
             rows.removeAll(Set.copyOf(pruned));
             List<PlanWarning> lagging = LaggingCopies.of(admin, rows);
             print(
@@ -128,17 +129,6 @@ public final class TopicRetractions implements Callable<Integer> {
             PlanWarnings.print(session.terminal(), lagging);
             return starts.isComplete() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
-    }
-
-    private List<Retraction> prune(Admin admin, RetractionClient retractions, List<Retraction> rows, LogStarts starts) {
-        starts.query(admin, rows.stream().map(Retraction::getTopicId).collect(Collectors.toSet()), session.terminal());
-        List<Retraction> pruned = rows.stream().filter(starts::arePast).toList();
-        for (int i = 0; i < pruned.size(); i += RetractedSpans.TOPICS_MAX) {
-            retractions.change(
-                    RetractionChange.RETRACTION_CHANGE_FORGET,
-                    Changes.keys(pruned.subList(i, Math.min(pruned.size(), i + RetractedSpans.TOPICS_MAX))));
-        }
-        return pruned;
     }
 
     private void print(List<Row> rows, List<Row> pruned, List<PlanWarning> lagging) {

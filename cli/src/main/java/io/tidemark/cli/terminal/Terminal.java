@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.terminal;
 
+import io.tidemark.repair.Operator;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -9,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** Where a command's results and news go. Results go to standard output, news and errors to standard error. */
-public final class Terminal {
+public final class Terminal implements Operator {
 
     /** Back to the line's beginning, and nothing of what was there. */
     private static final String OVERWRITE = "\r\u001b[2K";
@@ -64,6 +65,7 @@ public final class Terminal {
     }
 
     /** Prints one line of news to standard error. */
+    @Override
     public synchronized void news(String text) {
         clearProgress();
         err.print(Printable.lines(text) + '\n');
@@ -71,6 +73,7 @@ public final class Terminal {
     }
 
     /** Shows how far something is, in one line that is written over; nowhere unless a person looks at standard error. */
+    @Override
     public synchronized void progress(String text) {
         if (errInteractive) {
             err.print(OVERWRITE + Printable.inline(text));
@@ -80,6 +83,7 @@ public final class Terminal {
     }
 
     /** Takes that line away again. */
+    @Override
     public synchronized void clearProgress() {
         if (hasProgress) {
             err.print(OVERWRITE);
@@ -89,6 +93,7 @@ public final class Terminal {
     }
 
     /** Prints a warning to standard error. */
+    @Override
     public void warn(String text) {
         news("warning: " + Printable.inline(text));
     }
@@ -136,5 +141,13 @@ public final class Terminal {
 
     boolean isErrInteractive() {
         return errInteractive;
+    }
+
+    @Override
+    public void runToEnd(Runnable work, String warning) {
+        GracefulStop stop = new GracefulStop(() -> warn(warning));
+        try (stop) {
+            work.run();
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.repair.Selection;
 import io.tidemark.text.Times;
 import java.util.List;
 import java.util.Map;

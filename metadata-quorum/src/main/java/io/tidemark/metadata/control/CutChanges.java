@@ -8,7 +8,6 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorCut;
@@ -17,6 +16,7 @@ import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorVoid;
 import io.tidemark.v1.MirrorVoids;
 import io.tidemark.v1.PartitionFork;
+import io.tidemark.wire.TopicStates;
 import org.jspecify.annotations.Nullable;
 
 /** Stores cuts and voids. Voters of an earlier release ignore these fields, so nothing happens below their feature level. */

@@ -6,9 +6,9 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.TopicStates;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

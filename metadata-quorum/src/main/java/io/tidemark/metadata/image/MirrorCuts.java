@@ -7,6 +7,7 @@ import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorVoid;
 import io.tidemark.v1.MirrorVoids;
+import io.tidemark.wire.TopicStates;
 import java.util.List;
 
 /**

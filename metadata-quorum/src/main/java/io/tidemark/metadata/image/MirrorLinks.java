@@ -12,6 +12,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.TopicStates;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;

@@ -36,6 +36,7 @@ import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
 import io.tidemark.wire.ShareStates;
 import io.tidemark.wire.StoredTimes;
+import io.tidemark.wire.TopicStates;
 import io.tidemark.wire.VoterPaths;
 import java.util.Map;
 import java.util.Set;
@@ -127,7 +128,12 @@ class ArchitectureTest {
 
     /** Arithmetic that the controller shares with backups, and that obeys the controller's rule. */
     private static final DescribedPredicate<JavaClass> SHARED_ARITHMETIC = JavaClass.Predicates.belongToAnyOf(
-            VoterPaths.class, OffsetGaps.class, RetractedSpans.class, RetractionParts.class, ArrivalStamp.class);
+            VoterPaths.class,
+            OffsetGaps.class,
+            RetractedSpans.class,
+            RetractionParts.class,
+            ArrivalStamp.class,
+            TopicStates.class);
 
     @ArchTest
     static final ArchRule controllerDecisionsSeeOnlyMetadataAndPlainJava = classes()
@@ -259,6 +265,13 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                     "io.tidemark.client.producer..", "io.tidemark.engine..", "io.tidemark.metadata.."));
+
+    @ArchTest
+    static final ArchRule repairsSeeNoTerminalAndNoServerCode = noClasses()
+            .that(resideInAPackage("io.tidemark.repair.."))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(
+                    "io.tidemark.cli..", "picocli..", "io.tidemark.engine..", "io.tidemark.metadata.."));
 
     @ArchTest
     static final ArchRule theQuorumNeverSeesTheEngine = noClasses()

@@ -5,11 +5,11 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SourceEpoch;
+import io.tidemark.wire.TopicStates;
 import java.util.List;
 import java.util.function.IntToLongFunction;
 
