@@ -4,18 +4,14 @@ package io.tidemark.engine.request;
 import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.MappedReads;
-import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.replication.MarkerIndex;
-import io.tidemark.engine.replication.MarkerRuns;
-import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.PartitionShard;
+import io.tidemark.engine.runtime.ReadOptions;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
-import io.tidemark.engine.runtime.read.HidingReply;
+import io.tidemark.engine.runtime.ServedRead;
 import io.tidemark.engine.runtime.tier.TierRead;
-import io.tidemark.engine.runtime.tier.TierReply;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
@@ -207,8 +203,7 @@ final class FetchCall {
         }
     }
 
-    private synchronized void onServed(
-            Attempt attempt, Effect.ServeFetch limits, LogSlice stored, @Nullable Outcomes outcomes) {
+    private synchronized void onServed(Attempt attempt, ServedRead served) {
         if (!attempts.contains(attempt)) {
             return;
         }
@@ -217,19 +212,15 @@ final class FetchCall {
             startPass(sizes.maxBytes());
             return;
         }
-        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits, attempt.hidden()));
+        LogSlice slice = MappedReads.getUnchecked(() ->
+                read.visiblePart(served.slice(), served.limits(), served.start().hidden()));
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
         boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(sizes.cost(foundBytes + sizeBytes));
         // If the copy fails, the attempt is still open for the rejection that follows.
-        MappedReads.runUnchecked(() -> read.served(
-                limits,
-                slice,
-                outcomes,
-                taken,
-                attempt.compactedEndOffset,
-                path.directory().startedMs()));
+        MappedReads.runUnchecked(
+                () -> read.served(served, slice, taken, path.directory().startedMs()));
         attempts.remove(attempt);
         if (taken || counting) {
             boolean reachedLimit =
@@ -385,13 +376,11 @@ final class FetchCall {
     }
 
     /** One read at a shard. Its outcome is ignored once the fetch has entered another phase. */
-    private final class Attempt implements ReadReply, TierReply, HidingReply {
+    private final class Attempt implements ReadReply {
         private final PartitionRead read;
         private final PartitionShard shard;
         private volatile boolean cancelled;
-        private long compactedEndOffset;
-        private boolean waits;
-        private volatile @Nullable HiddenRecords hidden;
+        private volatile ReadOptions options = ReadOptions.STORED;
 
         Attempt(PartitionRead read) {
             this.read = read;
@@ -404,8 +393,12 @@ final class FetchCall {
                 if (deadlineMs == Long.MIN_VALUE) {
                     deadlineMs = nowMs + waitMs;
                 }
-                waits = wakeBytes > 0;
+                boolean waits = wakeBytes > 0;
                 long untilMs = waits ? deadlineMs : nowMs;
+                // A caller that asks for no wait takes an empty response to mean that there are no records.
+                long loadMs = request.getMaxWaitMs() == 0 ? TierRead.UNTIL_LOADED : deadlineMs;
+                TierRead tier = new TierRead(path.authorizer().shareOf(context), waits ? loadMs : TierRead.NO_WAIT);
+                options = read.options(() -> hiddenIn(read), tier);
                 // A cancellation travels in the shard's other lane and may have arrived first.
                 if (!cancelled) {
                     host.fetch(
@@ -428,47 +421,15 @@ final class FetchCall {
         }
 
         @Override
-        public TierRead tierRead() {
-            // A caller that asks for no wait takes an empty response to mean that there are no records.
-            long untilMs = request.getMaxWaitMs() == 0 ? TierRead.UNTIL_LOADED : deadlineMs;
-            return read.toTier(path.authorizer().shareOf(context), waits ? untilMs : TierRead.NO_WAIT);
+        public ReadOptions options() {
+            return options;
         }
 
         @Override
-        public HiddenRecords hidden() {
-            HiddenRecords known = hidden;
-            known = known == null ? hiddenIn(read) : known;
-            hidden = known;
-            return known;
-        }
-
-        @Override
-        public boolean stopsAtCut() {
-            return read.stopsAtCut();
-        }
-
-        @Override
-        public void beforeRead(PartitionLog log) {
-            compactedEndOffset = request.getTransfer() ? log.compactedEndOffset() : 0;
-            read.beforeRead(log);
-        }
-
-        @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
+        public void served(ServedRead served) {
+            LogSlice slice = served.slice();
             try (slice) {
-                onServed(this, limits, slice, null);
-            }
-        }
-
-        @Override
-        public @Nullable MarkerRuns neededMarkers(MarkerIndex index) {
-            return read.neededMarkers(index);
-        }
-
-        @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice, Outcomes outcomes) {
-            try (slice) {
-                onServed(this, limits, slice, outcomes);
+                onServed(this, served);
             }
         }
 

@@ -10,8 +10,10 @@ import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaLife;
 import io.tidemark.engine.runtime.PartitionShard;
+import io.tidemark.engine.runtime.ReadOptions;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.ServedRead;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
@@ -32,8 +34,6 @@ final class FollowerFetch implements ReadReply {
     /** An estimate of the heap that one producer's state takes in a response. */
     private static final int PRODUCER_BYTES = 320;
 
-    private static final ByteBuffer NO_DIGESTS = ByteBuffer.allocate(0);
-
     private final PartitionKey key;
     private final ReplicaFetchPartition wanted;
     private final ReplicaLife replica;
@@ -42,9 +42,8 @@ final class FollowerFetch implements ReadReply {
     private final Budget budget;
     private MemoryPool.@Nullable Lease lease;
     /** For the response that follows; they are read again if it has to queue. */
-    private ByteBuffer digests = NO_DIGESTS;
-
     private boolean probing;
+
     private boolean cancelled;
 
     /** A follower is two owners of the pool, so that its in-sync partitions do not queue behind those that catch up. */
@@ -103,25 +102,16 @@ final class FollowerFetch implements ReadReply {
     }
 
     @Override
-    public boolean needsDigests() {
-        return true;
+    public ReadOptions options() {
+        return ReadOptions.FOLLOWER;
     }
 
     @Override
-    public void digests(ByteBuffer read) {
-        digests = read;
-    }
-
-    private ByteString takeDigests() {
-        ByteString taken = digests.hasRemaining() ? ByteString.copyFrom(digests) : ByteString.EMPTY;
-        digests = NO_DIGESTS;
-        return taken;
-    }
-
-    @Override
-    public void served(Effect.ServeFetch limits, LogSlice slice) {
+    public void served(ServedRead read) {
+        Effect.ServeFetch limits = read.limits();
+        LogSlice slice = read.slice();
         try (slice) {
-            ByteString sent = takeDigests();
+            ByteString sent = ByteString.copyFrom(read.digests().duplicate());
             int sizeBytes = slice.sizeBytes();
             boolean reachesEnd = slice.endOffset() >= limits.upperOffset();
             String owner = reachesEnd && sizeBytes <= TAIL_BYTES ? budget.tailOwner : budget.backlogOwner;
@@ -175,8 +165,9 @@ final class FollowerFetch implements ReadReply {
     }
 
     @Override
-    public void outOfRange(Effect.AnswerOutOfRange outside, List<ProducerStates.Snapshot> producers) {
-        ByteString sent = takeDigests();
+    public void outOfRange(
+            Effect.AnswerOutOfRange outside, List<ProducerStates.Snapshot> producers, ByteBuffer digests) {
+        ByteString sent = ByteString.copyFrom(digests.duplicate());
         if (!holdOrQueue(budget.backlogOwner, producers.size() * PRODUCER_BYTES + sent.size())) {
             return;
         }

@@ -2,7 +2,6 @@
 package io.tidemark.engine.request;
 
 import com.google.protobuf.MessageLite;
-import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.EpochHistory;
@@ -13,10 +12,9 @@ import io.tidemark.engine.replication.ReplicaTransactions;
 import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.OffsetReply;
 import io.tidemark.engine.runtime.PartitionHost;
+import io.tidemark.engine.runtime.ReadOptions;
 import io.tidemark.engine.runtime.Rejection;
-import io.tidemark.engine.runtime.read.HidingReply;
 import io.tidemark.engine.runtime.tier.TierRead;
-import io.tidemark.engine.runtime.tier.TierReply;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DeleteRecordsPartition;
@@ -201,19 +199,18 @@ public final class OffsetRequests {
         }
     }
 
-    private final class Lookup extends Part implements TierReply, HidingReply {
+    private final class Lookup extends Part {
         private final OffsetQuery wanted;
         private final Consumer<ListedOffset> done;
         private final ListedOffset.Builder answer;
         private final boolean wantsRecordEpoch;
         private @Nullable EpochHistory epochs;
         private @Nullable ForkedEpochs forked;
-        private final String user;
-        private volatile @Nullable TierRead tier;
+        private final TierRead tier;
 
         Lookup(RequestContext context, OffsetQuery wanted, boolean asKafka, Consumer<ListedOffset> done) {
             super(Permission.TOPIC_DESCRIBE, wanted.partition());
-            this.user = path.authorizer().shareOf(context);
+            this.tier = new TierRead(path.authorizer().shareOf(context), TierRead.NO_WAIT);
             this.wantsRecordEpoch =
                     asKafka && wanted.spec() != OffsetInput.Spec.LATEST && wanted.spec() != OffsetInput.Spec.EPOCH_END;
             this.wanted = wanted;
@@ -225,29 +222,23 @@ public final class OffsetRequests {
 
         /** The end of an epoch is compared with positions to detect a truncation, so it covers the whole log, as in Kafka. */
         @Override
-        public boolean stopsAtCut() {
-            return switch (wanted.spec()) {
-                case LATEST, TIMESTAMP, MAX_TIMESTAMP -> true;
-                default -> false;
-            };
-        }
-
-        @Override
-        public HiddenRecords hidden() {
-            return path.hidden(Objects.requireNonNull(super.key));
-        }
-
-        @Override
-        public TierRead tierRead() {
-            TierRead read = new TierRead(user, TierRead.NO_WAIT);
-            tier = read;
-            return read;
+        public ReadOptions options() {
+            boolean stopsAtCut =
+                    switch (wanted.spec()) {
+                        case LATEST, TIMESTAMP, MAX_TIMESTAMP -> true;
+                        default -> false;
+                    };
+            return new ReadOptions(
+                    ReadOptions.Reader.CONSUMER,
+                    false,
+                    stopsAtCut,
+                    () -> path.hidden(Objects.requireNonNull(super.key)),
+                    tier);
         }
 
         @Override
         String causeOf(Rejection rejection) {
-            TierRead read = tier;
-            return read == null ? "" : read.cause();
+            return tier.cause();
         }
 
         @Override

@@ -4,14 +4,13 @@ package io.tidemark.engine.request;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
-import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
-import io.tidemark.engine.replication.MarkerIndex;
-import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.runtime.Outcomes;
+import io.tidemark.engine.runtime.ReadOptions;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.ServedRead;
 import io.tidemark.engine.runtime.read.ReaderIds;
 import io.tidemark.engine.runtime.read.ServedOffsets;
 import io.tidemark.engine.runtime.tier.TierRead;
@@ -39,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One partition of a consumer fetch, and its result so far. Guarded by its {@link FetchCall}. */
@@ -78,11 +78,8 @@ final class PartitionRead {
     private long logStartOffset = -1;
     private int preferredReplica = -1;
 
-    /** Null unless the last read went to the tier. The shard sets it without the monitor. */
+    /** Null before the first read. The shard sets it without the monitor. */
     private volatile @Nullable TierRead tier;
-
-    /** The shard sets it without the monitor. */
-    private volatile long compactingEndOffset;
 
     PartitionRead(
             RequestContext context, FetchPartition wanted, TopicAccess topics, FetchRequest options, FetchMode mode) {
@@ -206,24 +203,21 @@ final class PartitionRead {
         outcomes = Outcomes.NONE;
     }
 
-    /** A transfer needs commit times too. */
-    @Nullable
-    MarkerRuns neededMarkers(MarkerIndex index) {
-        if (!readsCommitted) {
-            return null;
-        }
-        return transfer ? index.all() : index.aborts();
-    }
-
-    TierRead toTier(String user, long deadlineMs) {
-        TierRead read = new TierRead(user, deadlineMs);
+    /** Begins a read. */
+    ReadOptions options(Supplier<HiddenRecords> retracted, TierRead read) {
         tier = read;
-        return read;
+        return new ReadOptions(
+                transfer ? ReadOptions.Reader.COPY : ReadOptions.Reader.CONSUMER,
+                readsCommitted,
+                !ignoresCut,
+                retracted,
+                read);
     }
 
     /** Such a read ends with its block, however much room is left. */
     boolean isFromTier() {
-        return tier != null;
+        TierRead read = tier;
+        return read != null && read.isUsed();
     }
 
     /** Whether the last read was empty because its records are on their way from the tier. */
@@ -233,7 +227,6 @@ final class PartitionRead {
     }
 
     FetchInput toInput(long token, long offset, int boundBytes, int minBytes, long deadlineMs) {
-        tier = null;
         OptionalInt leaderEpoch =
                 wanted.hasCurrentLeaderEpoch() ? OptionalInt.of(wanted.getCurrentLeaderEpoch()) : OptionalInt.empty();
         OptionalInt lastEpoch = transfer && wanted.hasLastFetchedEpoch() && offset == fetchOffset()
@@ -250,16 +243,6 @@ final class PartitionRead {
                 transfer,
                 lastEpoch,
                 readsCommitted);
-    }
-
-    void beforeRead(PartitionLog log) {
-        if (transfer) {
-            compactingEndOffset = log.compactingEndOffset();
-        }
-    }
-
-    boolean stopsAtCut() {
-        return !ignoresCut;
     }
 
     /** The part of a slice that a mirror's cut and the retractions let this reader see. Call it before {@link #served}. */
@@ -319,21 +302,19 @@ final class PartitionRead {
         return isWithheld ? highWatermark : endOffset;
     }
 
-    /** @param found null if the slice has no transactional batch and no marker */
-    void served(
-            Effect.ServeFetch limits,
-            LogSlice slice,
-            @Nullable Outcomes found,
-            boolean keepBatches,
-            long compactedOnDisk,
-            long startedMs) {
+    /** @param slice the visible part of the read */
+    void served(ServedRead read, LogSlice slice, boolean keepBatches, long startedMs) {
+        Effect.ServeFetch limits = read.limits();
+        Outcomes found = read.outcomes();
         if (transfer) {
             TierRead tiered = tier;
-            long compactedEndOffset = Math.max(compactedOnDisk, tiered == null ? 0 : tiered.compactedEndOffset());
+            long compactedEndOffset =
+                    Math.max(read.start().compactedEndOffset(), tiered == null ? 0 : tiered.compactedEndOffset());
             transferInfo =
                     keepBatches ? TransferInfos.of(slice, limits, skipped) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
-            transferInfo.setCompactingEndOffset(Math.max(compactedEndOffset, compactingEndOffset));
+            transferInfo.setCompactingEndOffset(
+                    Math.max(compactedEndOffset, read.start().compactingEndOffset()));
             if (keepBatches && found != null) {
                 TransferInfos.addAborted(slice, found, transferInfo);
             }

@@ -6,6 +6,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.ServedRead;
 import io.tidemark.metadata.image.PartitionKey;
 
 /** A fetch of zero bytes that is parked at one partition, and reports only that it has ended. Thread-safe. */
@@ -50,7 +51,8 @@ final class PartitionWatch implements ReadReply, FetchRequests.Fetch {
     }
 
     @Override
-    public void served(Effect.ServeFetch limits, LogSlice slice) {
+    public void served(ServedRead read) {
+        LogSlice slice = read.slice();
         slice.close();
         end();
     }

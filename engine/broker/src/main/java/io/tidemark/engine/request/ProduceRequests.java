@@ -68,24 +68,17 @@ public final class ProduceRequests {
     }
 
     /**
-     * Writes one batch. The leader sets offset and epoch in place, so the request must not share its batch.
-     *
-     * @param answer called once, on any thread
-     */
-    public void produce(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
-        produce(context, request, () -> {}, answer);
-    }
-
-    /**
-     * Writes one batch. A caller that is over its quota gets a delayed response, which slows down a producer that waits for it. A caller that
-     * gets further ahead than one delay is refused. No batch waits in memory for the quota.
+     * Writes one batch for gRPC. A caller that is over its quota gets a delayed response, which slows down a producer that waits
+     * for it. A caller that gets further ahead than one delay is refused. No batch waits in memory for the quota. The leader sets
+     * offset and epoch in place, so the request must not share its batch.
      *
      * @param delaying called before a response is delayed, when the batch is no longer held
+     * @param answer called once, on any thread
      */
     public void produce(
             RequestContext context, ProduceRequest request, Runnable delaying, Consumer<ProduceResponse> answer) {
         if (!quota.mayDelay(context)) {
-            produceUnpaced(context, request, leaderEpoch -> false, answer);
+            write(context, resolve(context, request), request, leaderEpoch -> false, answer);
             return;
         }
         long arrivalMs = quota.nowMs();
@@ -108,7 +101,7 @@ public final class ProduceRequests {
                     .setThrottleTimeMs(throttleMs)
                     .build());
         } else {
-            produceUnpaced(context, request, leaderEpoch -> false, paced);
+            write(context, resolve(context, request), request, leaderEpoch -> false, paced);
         }
     }
 
@@ -119,28 +112,19 @@ public final class ProduceRequests {
     }
 
     /**
-     * Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a
-     * request. A producer without state may resume at any sequence.
+     * Writes and charges one batch for Kafka's protocol, whose listener waits out {@link ByteRateQuota#throttleMs} before it reads
+     * a request. A producer without state may resume at any sequence.
      *
+     * @param waitingBroker this broker, if the caller can wait while it leads the partition and is still opening the log.
+     *     Refusing the first batches and accepting the next would reorder the records of a producer without idempotence.
      * @param mayResume given the leader epoch, whether no earlier batch of the producer can still be unwritten. It runs on
      *     the shard, after every batch that was submitted earlier has been appended or refused, and must not block.
-     */
-    public void produceUnpaced(
-            RequestContext context, ProduceRequest request, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
-        TopicAccess.Resolved target = resolve(context, request);
-        write(context, target, request, mayResume, traffic.write(target, answer));
-    }
-
-    /**
-     * Like {@link #produceUnpaced}, unless this broker leads the partition and is still opening its log. Refusing the first
-     * batches and accepting the next would reorder the records of a producer without idempotence.
-     *
      * @return false if the caller has to submit the batch again; {@code answer} is not called then
      */
-    public boolean produceUnlessOpening(
+    public boolean produceForKafka(
             RequestContext context,
             ProduceRequest request,
-            int brokerId,
+            OptionalInt waitingBroker,
             IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
         TopicAccess.Resolved target = resolve(context, request);
@@ -148,11 +132,12 @@ public final class ProduceRequests {
         PartitionKey key = target.key();
         if (topic != null
                 && key != null
+                && waitingBroker.isPresent()
                 && path.directory().isOpening(key)
-                && topic.partitions().get(key.partition()).leader() == brokerId) {
+                && topic.partitions().get(key.partition()).leader() == waitingBroker.getAsInt()) {
             return false;
         }
-        write(context, target, request, mayResume, traffic.write(target, answer));
+        write(context, target, request, mayResume, answer);
         return true;
     }
 
@@ -175,7 +160,8 @@ public final class ProduceRequests {
             TopicAccess.Resolved target,
             ProduceRequest request,
             IntPredicate mayResume,
-            Consumer<ProduceResponse> answer) {
+            Consumer<ProduceResponse> uncounted) {
+        Consumer<ProduceResponse> answer = traffic.write(target, uncounted);
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
         if (topic == null || key == null) {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,7 @@ class ByteRateQuotaTest {
     private void write(RequestContext caller, int batches) {
         for (int i = 0; i < batches; i++) {
             ByteString batch = ByteString.copyFrom(WRITE.getBatch().toByteArray());
-            broker.writes().produce(caller, WRITE.toBuilder().setBatch(batch).build(), written::add);
+            broker.writes().produce(caller, WRITE.toBuilder().setBatch(batch).build(), () -> {}, written::add);
         }
         broker.run();
     }
@@ -108,11 +109,12 @@ class ByteRateQuotaTest {
     @Test
     void aRejectedBatchIsNotCharged() {
         broker.writes()
-                .produceUnpaced(
+                .produceForKafka(
                         LIMITED,
                         SteppedBroker.write(0, Compression.NONE, 1, 9 * RATE).toBuilder()
                                 .setLeaderEpoch(9)
                                 .build(),
+                        OptionalInt.empty(),
                         leaderEpoch -> false,
                         written::add);
         broker.run();

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ class ProduceRequestsTest {
                     .produce(
                             SteppedBroker.peer(peer),
                             SteppedBroker.write(0, Compression.NONE, 1, 600_000),
+                            () -> {},
                             response -> outcomes.add(peer + " " + ErrorCodes.describe(response.getError(), false)));
         }
         broker.run();
@@ -70,9 +72,10 @@ class ProduceRequestsTest {
         List<String> events = new ArrayList<>();
         for (int sequence : List.of(40, 41)) {
             broker.writes()
-                    .produceUnpaced(
+                    .produceForKafka(
                             RequestContext.LOCAL,
                             idempotent(0, 7, sequence),
+                            OptionalInt.empty(),
                             leaderEpoch -> events.add("decide " + sequence) && sequence == 41,
                             response -> events.add(response.getError().name()));
         }
@@ -97,10 +100,10 @@ class ProduceRequestsTest {
 
     private boolean offer(String peer, int brokerId, List<ErrorCode> outcomes) {
         boolean taken = broker.writes()
-                .produceUnlessOpening(
+                .produceForKafka(
                         SteppedBroker.peer(peer),
                         SteppedBroker.write(0, Compression.NONE, 1, 1),
-                        brokerId,
+                        OptionalInt.of(brokerId),
                         leaderEpoch -> false,
                         response -> outcomes.add(response.getError()));
         broker.run();

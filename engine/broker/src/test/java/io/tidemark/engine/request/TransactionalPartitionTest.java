@@ -333,7 +333,7 @@ class TransactionalPartitionTest {
                 .useGrants((request, answer) -> answer.accept(TransactionGrants.Answer.refused(error, "why")));
         Outcome<ProduceResponse> outcome = new Outcome<>();
 
-        broker.writes().produce(RequestContext.LOCAL, request(1).build(), outcome::respond);
+        broker.writes().produce(RequestContext.LOCAL, request(1).build(), () -> {}, outcome::respond);
 
         assertThat(await(outcome).getError()).isEqualTo(error);
         assertThat(await(outcome).getErrorMessage()).isEqualTo("why");

@@ -54,7 +54,7 @@ class UserSharesTest {
                 .setBatch(ByteString.copyFrom(batch.build(0, -1)))
                 .build();
         List<ProduceResponse> responses = new ArrayList<>();
-        broker.writes().produce(connect(user), request, responses::add);
+        broker.writes().produce(connect(user), request, () -> {}, responses::add);
         broker.run();
         return responses.get(0).getErrorMessage();
     }
@@ -78,13 +78,19 @@ class UserSharesTest {
         List<ProduceResponse> refused = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             broker.writes()
-                    .produce(connect("greedy"), SteppedBroker.write(0, Compression.NONE, 1, 100_000), refused::add);
+                    .produce(
+                            connect("greedy"),
+                            SteppedBroker.write(0, Compression.NONE, 1, 100_000),
+                            () -> {},
+                            refused::add);
         }
         assertThat(refused).isNotEmpty().allMatch(response -> response.getErrorMessage()
                 .contains("User:greedy"));
 
         List<ProduceResponse> second = new ArrayList<>();
-        broker.writes().produce(connect("second"), SteppedBroker.write(0, Compression.NONE, 1, 100_000), second::add);
+        broker.writes()
+                .produce(
+                        connect("second"), SteppedBroker.write(0, Compression.NONE, 1, 100_000), () -> {}, second::add);
         broker.run();
 
         assertThat(second).map(ProduceResponse::getError).containsExactly(ErrorCode.ERROR_CODE_UNSPECIFIED);

@@ -256,7 +256,7 @@ class CopiedProducersTest {
                 .setBatch(batch)
                 .build();
         List<ProduceResponse> responses = new ArrayList<>();
-        broker.writes().produce(RequestContext.LOCAL, request, responses::add);
+        broker.writes().produce(RequestContext.LOCAL, request, () -> {}, responses::add);
         while (responses.isEmpty() && !Thread.currentThread().isInterrupted()) {
             broker.run();
         }

@@ -157,7 +157,7 @@ public final class SteppedBroker implements AutoCloseable {
 
     public ErrorCode produce(ProduceRequest request) {
         List<ProduceResponse> responses = new ArrayList<>();
-        writes.produce(RequestContext.LOCAL, request, responses::add);
+        writes.produce(RequestContext.LOCAL, request, () -> {}, responses::add);
         // A log thread checks a duplicate before the shard responds.
         do {
             run();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.EffectHandler;
 import io.tidemark.engine.replication.PartitionReplica;
@@ -9,40 +8,37 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.metadata.image.PartitionKey;
-import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Executes each effect of a replica: on its log, on a pending reply, or on the broker's ports. A result is queued in
- * {@link #inputs}. It is a superclass because the handler methods are part of {@link PartitionHost}'s public API.
+ * {@link PartitionHost#inputs}.
  */
-abstract sealed class HostEffects implements EffectHandler permits PartitionHost {
+final class HostEffects implements EffectHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
 
-    final PartitionKey key;
-    final PartitionReplica replica;
-    final HostLog log;
-    final HostPorts ports;
-    final PartitionShard shard;
-    final ReplyTable replies = new ReplyTable();
-    final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
+    private final PartitionHost host;
+    private final PartitionKey key;
+    private final PartitionReplica replica;
+    private final HostLog log;
+    private final HostPorts ports;
+    private final PartitionShard shard;
+    private final ReplyTable replies;
+
     /** The coordinator's refusal that the replica is handling; null at other times. */
     private TransactionGrants.@Nullable Answer refusedGrant;
 
-    HostEffects(PartitionKey key, PartitionReplica replica, PartitionLog log, HostPorts ports, PartitionShard shard) {
-        this.key = key;
-        this.replica = replica;
-        this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());
-        this.ports = ports;
-        this.shard = shard;
+    HostEffects(PartitionHost host) {
+        this.host = host;
+        this.key = host.key;
+        this.replica = host.replica;
+        this.log = host.log;
+        this.ports = host.ports;
+        this.shard = host.shard;
+        this.replies = host.replies;
     }
-
-    abstract String label();
-
-    /** Stops the replica and rejects its pending requests. */
-    abstract void goOffline(String reason);
 
     // ---- effects on the log
 
@@ -78,14 +74,14 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
 
     private void addIfAny(@Nullable ReplicaInput input) {
         if (input != null) {
-            inputs.add(input);
+            host.inputs.add(input);
         }
     }
 
     // ---- responses
 
     private ReaderCut cutFor(Reply reply) {
-        return reply.stopsAtCut()
+        return reply.options().stopsAtCut()
                 ? ReaderCut.of(ports.image().get(), key, () -> replica.state().role() == ReplicaState.Role.LEADER)
                 : ReaderCut.NONE;
     }
@@ -193,9 +189,9 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
         shard.grants()
                 .request(
                         request,
-                        answer -> log.deliver((host, nowMs) -> {
+                        answer -> log.deliver((same, nowMs) -> {
                             refusedGrant = answer.number() < 0 ? answer : null;
-                            host.accept(
+                            same.accept(
                                     (r, now, out) -> r.onGrant(effect, answer.number(), answer.floorOffset(), now, out),
                                     nowMs);
                             refusedGrant = null;
@@ -215,11 +211,11 @@ abstract sealed class HostEffects implements EffectHandler permits PartitionHost
 
     @Override
     public void takeOffline(Effect.TakeOffline effect) {
-        goOffline(effect.reason());
+        host.goOffline(effect.reason());
     }
 
     @Override
     public void announce(Effect.Announce effect) {
-        LOG.info("{}: {}", label(), effect.line());
+        LOG.info("{}: {}", host.label(), effect.line());
     }
 }

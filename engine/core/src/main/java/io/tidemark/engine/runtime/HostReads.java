@@ -14,7 +14,6 @@ import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.runtime.read.EmptySlice;
-import io.tidemark.engine.runtime.read.HidingReply;
 import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.engine.runtime.read.RecentBatches;
 import io.tidemark.engine.runtime.read.SkippingSlice;
@@ -41,8 +40,6 @@ final class HostReads {
 
     /** The most recently appended bytes, between this many and twice as many, are assumed to be in memory. */
     private static final long HOT_BYTES = 16L << 20;
-
-    private static final ByteBuffer NO_DIGESTS = ByteBuffer.allocate(0);
 
     private final PartitionLog log;
     private final TruncationCounter cuts;
@@ -125,65 +122,55 @@ final class HostReads {
 
     /** Reads the log and responds to the fetch. */
     void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut) {
-        reply.beforeRead(log);
+        PendingRead pending = new PendingRead(effect, reply, ServedRead.Start.of(reply.options(), log));
         TierReads tiered = tier;
         if (tiered != null && tiered.serves(effect, reply)) {
-            tiered.serve(VisibleEnd.limit(effect, reachableEnd(cut, effect.highWatermark())), reply);
+            tiered.serve(pending.limitedTo(VisibleEnd.limit(effect, reachableEnd(cut, effect.highWatermark()))));
         } else if (isCold(effect) || isSearchCold(cut, effect.highWatermark())) {
             int cutsBefore = cuts.count();
-            coldReads.submit(reply, () -> readCold(effect, reply, index, cut, cutsBefore));
+            coldReads.submit(reply, () -> readCold(pending, index, cut, cutsBefore));
         } else {
-            serveHere(effect, reply, index, cut);
-        }
-    }
-
-    /** @param outcomes null if the slice has no transactional batch and no marker */
-    private record Read(
-            Effect.ServeFetch limits,
-            LogSlice slice,
-            @Nullable Outcomes outcomes,
-            ByteBuffer digests) {
-        Read(Effect.ServeFetch limits, LogSlice slice, @Nullable Outcomes outcomes) {
-            this(limits, slice, outcomes, NO_DIGESTS);
+            serveHere(pending, index, cut);
         }
     }
 
     /** Compaction keeps digests before it rewrites batches, so they are read after the batches. */
-    private Read read(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, Outcomes.Reader reader)
+    private ServedRead read(PendingRead pending, MarkerIndex index, ReaderCut cut, Outcomes.Reader reader)
             throws IOException {
-        Read read = readBatches(effect, reply, index, reader);
-        if (!reply.needsDigests() || read.slice.sizeBytes() == 0) {
+        ServedRead read = readBatches(pending.limitedTo(visibleEnd.limit(pending.effect(), cut)), index, reader);
+        LogSlice slice = read.slice();
+        if (!pending.options().isFollower() || slice.sizeBytes() == 0) {
             return read;
         }
         try {
-            ByteBuffer digests = log.digests(effect.fetchOffset(), read.slice.endOffset());
-            return digests.hasRemaining() ? new Read(effect, read.slice, read.outcomes, digests) : read;
+            ByteBuffer digests = log.digests(read.limits().fetchOffset(), slice.endOffset());
+            return new ServedRead(read.limits(), slice, read.outcomes(), digests, read.start());
         } catch (IOException | RuntimeException failed) {
-            read.slice.close();
+            slice.close();
             throw failed;
         }
     }
 
-    private Read readBatches(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, Outcomes.Reader reader)
-            throws IOException {
+    private ServedRead readBatches(PendingRead pending, MarkerIndex index, Outcomes.Reader reader) throws IOException {
+        Effect.ServeFetch effect = pending.effect();
         if (effect.maxBytes() <= 0) {
-            return new Read(effect, EmptySlice.at(effect.fetchOffset()), null);
+            return pending.served(EmptySlice.at(effect.fetchOffset()), null);
         }
         boolean isPlain = index.endOffset() <= effect.fetchOffset();
         // With markers ahead the log is read, because consumers get every marker.
         LogSlice skipping = isPlain
-                ? SkippingSlice.read(log, HidingReply.hiddenFrom(reply), effect.fetchOffset(), effect.upperOffset())
+                ? SkippingSlice.read(log, pending.start().hidden(), effect.fetchOffset(), effect.upperOffset())
                 : null;
         if (skipping != null) {
-            return new Read(effect, skipping, null);
+            return pending.served(skipping, null);
         }
-        MarkerRuns needed = isPlain ? null : reply.neededMarkers(index);
+        MarkerRuns needed = isPlain ? null : pending.options().neededMarkers(index);
         int maxBytes = effect.maxBytes();
         while (true) {
             long compactedBefore = needed == null ? 0 : log.compactedEndOffset();
             LogSlice slice = reader.read(effect.fetchOffset(), maxBytes, effect.upperOffset());
             if (needed == null) {
-                return new Read(effect, slice, isPlain ? null : Outcomes.NONE);
+                return pending.served(slice, isPlain ? null : Outcomes.NONE);
             }
             boolean isTaken = false;
             try {
@@ -191,7 +178,7 @@ final class HostReads {
                 // Once compaction has passed the batches, their markers may expire before they are looked up.
                 isTaken = log.compactedEndOffset() == compactedBefore;
                 if (isTaken) {
-                    return new Read(effect, slice, outcomes);
+                    return pending.served(slice, outcomes);
                 }
             } catch (DamagedLogException unknownOutcome) {
                 // The batches before that transaction are still readable.
@@ -218,10 +205,12 @@ final class HostReads {
         return !known.isExact() && known.offset() < hotFromOffset;
     }
 
-    private void serveHere(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut) {
-        Read read;
+    private void serveHere(PendingRead pending, MarkerIndex index, ReaderCut cut) {
+        Effect.ServeFetch effect = pending.effect();
+        ReadReply reply = pending.reply();
+        ServedRead read;
         try {
-            read = read(visibleEnd.limit(effect, cut), reply, index, this::readHot);
+            read = read(pending, index, cut, this::readHot);
         } catch (OffsetOutOfRangeException outside) {
             answerOutOfRange(outOfRange(effect), reply);
             return;
@@ -238,12 +227,14 @@ final class HostReads {
     }
 
     /** Runs on a log thread. */
-    private void readCold(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut, int cutsBefore) {
-        Read read;
+    private void readCold(PendingRead pending, MarkerIndex index, ReaderCut cut, int cutsBefore) {
+        Effect.ServeFetch effect = pending.effect();
+        ReadReply reply = pending.reply();
+        ServedRead read;
         try {
-            read = read(visibleEnd.limit(effect, cut), reply, index, log::readVerified);
+            read = read(pending, index, cut, log::readVerified);
         } catch (OffsetOutOfRangeException outside) {
-            if (tier == null || reply.needsDigests()) {
+            if (tier == null || reply.options().isFollower()) {
                 foldForRestart(outOfRange(effect), reply, cutsBefore);
             } else {
                 shard.handBack(() -> serveOvertaken(effect, reply, cut));
@@ -266,29 +257,20 @@ final class HostReads {
         }
     }
 
-    private void answerCold(Effect.ServeFetch effect, ReadReply reply, Read read, int cutsBefore) {
+    private void answerCold(Effect.ServeFetch effect, ReadReply reply, ServedRead read, int cutsBefore) {
         if (cuts.noneSince(cutsBefore)) {
             answer(effect, reply, read);
         } else {
             // The records that were read may have been truncated meanwhile.
-            read.slice.close();
+            read.slice().close();
             reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch()));
         }
     }
 
     /** Copying from the mapped files can fail. No response has been sent then, so the read is rejected. */
-    private void answer(Effect.ServeFetch effect, ReadReply reply, Read read) {
-        if (read.digests.hasRemaining()) {
-            reply.digests(read.digests);
-        }
+    private void answer(Effect.ServeFetch effect, ReadReply reply, ServedRead read) {
         try {
-            MappedReads.runUnchecked(() -> {
-                if (read.outcomes == null) {
-                    reply.served(read.limits, read.slice);
-                } else {
-                    reply.served(read.limits, read.slice, read.outcomes);
-                }
-            });
+            MappedReads.runUnchecked(() -> reply.served(read));
         } catch (UncheckedIOException unreadable) {
             faults.refuse(unreadable, reply, effect.leaderEpoch());
         }
@@ -311,7 +293,7 @@ final class HostReads {
         ByteBuffer digests;
         try {
             log.fold(fold, effect.restartOffset());
-            digests = reply.needsDigests() ? digestsForRestart(effect, fold) : NO_DIGESTS;
+            digests = reply.options().isFollower() ? digestsForRestart(effect, fold) : ServedRead.NO_DIGESTS;
         } catch (OffsetOutOfRangeException trimmedFurther) {
             shard.handBack(
                     () -> reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch())));
@@ -324,10 +306,7 @@ final class HostReads {
         ByteBuffer sent = ProducerFold.digestsBeside(producers.size(), digests);
         shard.handBack(() -> {
             if (cuts.noneSince(cutsBefore)) {
-                if (sent.hasRemaining()) {
-                    reply.digests(sent);
-                }
-                reply.outOfRange(effect, producers);
+                reply.outOfRange(effect, producers, sent);
             } else {
                 reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch()));
             }
@@ -348,7 +327,11 @@ final class HostReads {
         coldReads.submit(
                 asked,
                 () -> atVisibleEnd(cut, effect.upperOffset(), effect.leaderEpoch(), reply, end -> {
-                    TimestampedOffset found = new TimeLookup(log, cut.visibility(), HidingReply.hiddenFrom(asked), end)
+                    TimestampedOffset found = new TimeLookup(
+                                    log,
+                                    cut.visibility(),
+                                    asked.options().hidden().get(),
+                                    end)
                             .find(effect.timestampMs());
                     return found == null ? new TimestampedOffset(-1, -1) : found;
                 }));

@@ -22,6 +22,7 @@ import io.tidemark.engine.replication.ReplicaTransactions;
 import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -36,11 +37,20 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A broken invariant takes this partition offline, not the broker.
  */
-public final class PartitionHost extends HostEffects {
+public final class PartitionHost {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
 
     private static final long NEVER_MS = Long.MAX_VALUE;
 
+    final PartitionKey key;
+    final PartitionReplica replica;
+    final HostLog log;
+    final HostPorts ports;
+    final PartitionShard shard;
+    final ReplyTable replies = new ReplyTable();
+    final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
+
+    private final HostEffects handler;
     private final List<Effect> effects = new ArrayList<>();
     private volatile String topic;
     private long heldFetchDueMs = NEVER_MS;
@@ -68,8 +78,13 @@ public final class PartitionHost extends HostEffects {
             PartitionLog log,
             HostPorts ports,
             PartitionShard shard) {
-        super(key, replica, log, ports, shard);
+        this.key = key;
         this.topic = topic;
+        this.replica = replica;
+        this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());
+        this.ports = ports;
+        this.shard = shard;
+        this.handler = new HostEffects(this);
     }
 
     /** Which partition. */
@@ -83,7 +98,6 @@ public final class PartitionHost extends HostEffects {
     }
 
     /** Topic name and partition number, for people. */
-    @Override
     public String label() {
         return topic + "-" + key.partition();
     }
@@ -242,7 +256,7 @@ public final class PartitionHost extends HostEffects {
         for (ReplicaInput input = inputs.poll(); input != null; input = inputs.poll()) {
             input.apply(replica, nowMs, effects::add);
             for (int i = 0; i < effects.size(); i++) {
-                effects.get(i).dispatch(this);
+                effects.get(i).dispatch(handler);
             }
             effects.clear();
         }
@@ -476,7 +490,7 @@ public final class PartitionHost extends HostEffects {
         replies.takeAll().forEach(reply -> reply.rejected(new Rejection(error, true, -1, -1, -1, -1)));
     }
 
-    @Override
+    /** Stops the replica and rejects its pending requests. */
     void goOffline(String reason) {
         offlineReason = reason;
         effects.clear();

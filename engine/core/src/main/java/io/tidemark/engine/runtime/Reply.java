@@ -9,8 +9,8 @@ public interface Reply {
     /** The request was not carried out, or its outcome is not known. */
     void rejected(Rejection rejection);
 
-    /** Whether the log ends, for this request, before the first batch that a mirror's cut withholds. */
-    default boolean stopsAtCut() {
-        return false;
+    /** How the request sees the log. It does not change once the request has reached its partition. */
+    default ReadOptions options() {
+        return ReadOptions.STORED;
     }
 }

@@ -4,15 +4,12 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.TierInputs;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.read.EmptySlice;
-import io.tidemark.engine.runtime.read.HidingReply;
 import io.tidemark.engine.runtime.tier.BlockCache;
 import io.tidemark.engine.runtime.tier.BlockSlice;
 import io.tidemark.engine.runtime.tier.TierRead;
-import io.tidemark.engine.runtime.tier.TierReply;
 import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.engine.tier.TierBlock;
 import io.tidemark.engine.tier.TierEpochs;
@@ -28,6 +25,7 @@ import io.tidemark.v1.TierRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +51,7 @@ final class TierReads {
     private String error = "";
     private long errorMs;
 
-    private record Waiting(Effect.ServeFetch effect, ReadReply reply, TierRead read, long untilMs) {}
+    private record Waiting(PendingRead pending, TierRead read, long untilMs) {}
 
     TierReads(PartitionHost host, TierService service, TierInputs<?> core, TierRecord row) {
         this.host = host;
@@ -73,14 +71,15 @@ final class TierReads {
 
     /** The core's start decides, because it forgets the markers below it even while the disk still has their batches. */
     boolean serves(Effect.ServeFetch effect, ReadReply reply) {
-        return !reply.needsDigests() && effect.maxBytes() > 0 && effect.fetchOffset() < core.localStartOffset();
+        return !reply.options().isFollower() && effect.maxBytes() > 0 && effect.fetchOffset() < core.localStartOffset();
     }
 
-    void serve(Effect.ServeFetch effect, ReadReply reply) {
+    void serve(PendingRead pending) {
+        ReadReply reply = pending.reply();
         long nowMs = host.shard.monotonicMs();
         TierRead read = readOf(reply, TierRead.UNTIL_LOADED);
         long untilMs = read.deadlineMs() == TierRead.NO_WAIT ? nowMs : Math.max(read.deadlineMs(), nowMs + WAIT_MIN_MS);
-        Waiting fetch = new Waiting(effect, reply, read, untilMs);
+        Waiting fetch = new Waiting(pending, read, untilMs);
         if (!respond(fetch, nowMs)) {
             waiting.put(reply, fetch);
             if (untilMs != TierRead.UNTIL_LOADED) {
@@ -90,7 +89,10 @@ final class TierReads {
     }
 
     private static TierRead readOf(Reply reply, long deadlineMs) {
-        return reply instanceof TierReply client ? client.tierRead() : new TierRead(FairShare.EXEMPT, deadlineMs);
+        TierRead read =
+                Objects.requireNonNullElseGet(reply.options().tier(), () -> new TierRead(FairShare.EXEMPT, deadlineMs));
+        read.setUsed();
+        return read;
     }
 
     void cancel(Reply reply) {
@@ -101,8 +103,8 @@ final class TierReads {
     void tick(long nowMs) {
         if (!waiting.isEmpty()) {
             for (Waiting fetch : List.copyOf(waiting.values())) {
-                if (waiting.remove(fetch.reply) != null && !respond(fetch, nowMs)) {
-                    waiting.put(fetch.reply, fetch);
+                if (waiting.remove(fetch.pending.reply()) != null && !respond(fetch, nowMs)) {
+                    waiting.put(fetch.pending.reply(), fetch);
                 }
             }
         }
@@ -111,20 +113,21 @@ final class TierReads {
     void close() {
         List<Waiting> ended = List.copyOf(waiting.values());
         waiting.clear();
-        ended.forEach(fetch -> fetch.reply.rejected(Rejection.withoutReplica(ReplicaError.NOT_LEADER_OR_FOLLOWER)));
+        ended.forEach(
+                fetch -> fetch.pending.reply().rejected(Rejection.withoutReplica(ReplicaError.NOT_LEADER_OR_FOLLOWER)));
     }
 
     /** Returns false if the read has to wait. */
     private boolean respond(Waiting fetch, long nowMs) {
-        Effect.ServeFetch effect = fetch.effect;
+        Effect.ServeFetch effect = fetch.pending.effect();
         long offset = effect.fetchOffset();
         long firstOffset = firstOffset(row, core.localStartOffset());
         if (effect.leaderEpoch() != host.replica.leaderEpoch()) {
-            reject(fetch.reply, ReplicaError.NOT_LEADER_OR_FOLLOWER);
+            reject(fetch.pending.reply(), ReplicaError.NOT_LEADER_OR_FOLLOWER);
         } else if (offset < firstOffset) {
             // Only the leader may report that.
             boolean leads = host.state().role() == ReplicaState.Role.LEADER;
-            reject(fetch.reply, leads ? ReplicaError.OFFSET_OUT_OF_RANGE : ReplicaError.OFFSET_NOT_AVAILABLE);
+            reject(fetch.pending.reply(), leads ? ReplicaError.OFFSET_OUT_OF_RANGE : ReplicaError.OFFSET_NOT_AVAILABLE);
         } else {
             try {
                 TierBlock block = block(fetch);
@@ -132,12 +135,12 @@ final class TierReads {
                     serve(fetch, block);
                 } else if (nowMs >= fetch.untilMs) {
                     fetch.read.setLoading();
-                    fetch.reply.served(effect, EmptySlice.at(offset));
+                    fetch.pending.reply().served(fetch.pending.served(EmptySlice.at(offset), null));
                 } else {
                     return false;
                 }
             } catch (TierException failed) {
-                fail(fetch.reply, fetch.read, failed, offset, nowMs);
+                fail(fetch.pending.reply(), fetch.read, failed, offset, nowMs);
             }
         }
         return true;
@@ -148,18 +151,20 @@ final class TierReads {
     }
 
     private @Nullable TierBlock block(Waiting fetch) throws TierException {
-        long offset = fetch.effect.fetchOffset();
+        long offset = fetch.pending.effect().fetchOffset();
         if (offset >= row.getContent().getEndOffset()) {
             throw notListed(offset);
         }
         BlockCache.Reader reader = new BlockCache.Reader(
                 host.key,
-                fetch.effect.leaderEpoch(),
+                fetch.pending.effect().leaderEpoch(),
                 row.getContent(),
                 core.localStartOffset(),
                 fetch.read.user(),
                 () -> host.log.deliver((same, nowMs) -> tick(nowMs)));
-        return service.attached().blocks().read(reader, offset, fetch.effect.maxBytes());
+        return service.attached()
+                .blocks()
+                .read(reader, offset, fetch.pending.effect().maxBytes());
     }
 
     private static TierException notListed(long offset) {
@@ -168,7 +173,7 @@ final class TierReads {
     }
 
     private void serve(Waiting fetch, TierBlock block) {
-        Effect.ServeFetch effect = fetch.effect;
+        Effect.ServeFetch effect = fetch.pending.effect();
         List<StampedBatch> batches = block.batches(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset());
         long endOffset = batches.isEmpty()
                 ? effect.fetchOffset()
@@ -180,13 +185,13 @@ final class TierReads {
                 .toList();
         boolean mayEndInTransaction = block.mayBeInTransaction()
                 || transactions.stream().anyMatch(closed -> closed.markerOffset() >= endOffset);
-        if (!mayEndInTransaction && slice.buffers().stream().noneMatch(RecordBatch::isTransactional)) {
-            fetch.reply.served(effect, slice);
-        } else if (fetch.reply.neededMarkers(MarkerIndex.EMPTY) == null) {
-            fetch.reply.served(effect, slice, Outcomes.NONE);
-        } else {
-            fetch.reply.served(effect, slice, Outcomes.of(transactions, mayEndInTransaction));
+        Outcomes outcomes = null;
+        if (mayEndInTransaction || slice.buffers().stream().anyMatch(RecordBatch::isTransactional)) {
+            outcomes = fetch.pending.options().readsCommitted()
+                    ? Outcomes.of(transactions, mayEndInTransaction)
+                    : Outcomes.NONE;
         }
+        fetch.pending.reply().served(fetch.pending.served(slice, outcomes));
     }
 
     /** @param offset -1 for a look-up by time */
@@ -247,7 +252,8 @@ final class TierReads {
             var unused = service.attached()
                     .blocks()
                     .search(read.user(), (tree, blocks) -> {
-                        TierTimes times = new TierTimes(tree, blocks, content, HidingReply.hiddenFrom(reply));
+                        TierTimes times = new TierTimes(
+                                tree, blocks, content, reply.options().hidden().get());
                         return wantsLargest ? times.largest(timestampMs) : times.firstAtOrAfter(timestampMs);
                     })
                     .whenComplete((uploaded, failure) -> {

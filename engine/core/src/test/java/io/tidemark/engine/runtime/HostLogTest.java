@@ -472,7 +472,8 @@ class HostLogTest {
         private long endOffset = -1;
 
         @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
+        public void served(ServedRead read) {
+            LogSlice slice = read.slice();
             endOffset = slice.endOffset();
             slice.close();
             if (isUnreadable) {
@@ -481,7 +482,7 @@ class HostLogTest {
         }
 
         @Override
-        public void outOfRange(Effect.AnswerOutOfRange answer, List<Snapshot> producers) {
+        public void outOfRange(Effect.AnswerOutOfRange answer, List<Snapshot> producers, ByteBuffer digests) {
             told = producers;
         }
 

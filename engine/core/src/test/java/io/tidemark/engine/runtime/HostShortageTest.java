@@ -140,7 +140,7 @@ class HostShortageTest {
     void aTrimIsRepeatedAndNotConfirmedMeanwhile() throws Exception {
         failures.put("trimTo", noDescriptor);
         assertThat(host.log.trim(2)).isNull();
-        host.answerOffset(new Effect.AnswerOffset(host.replies.open(new Caller()), 2, 0));
+        new HostEffects(host).answerOffset(new Effect.AnswerOffset(host.replies.open(new Caller()), 2, 0));
         endShortage();
 
         assertThat(errors).containsExactly(ReplicaError.LOG_OFFLINE);
@@ -199,7 +199,8 @@ class HostShortageTest {
 
     private final class Caller implements ReadReply, OffsetReply {
         @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
+        public void served(ServedRead read) {
+            LogSlice slice = read.slice();
             slice.close();
             throw new InternalError("a fault occurred in a recent unsafe memory access operation");
         }

@@ -19,9 +19,7 @@ import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
-import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerInput;
-import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.OpenTransaction;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicationConfig;
@@ -42,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executors;
@@ -281,17 +280,14 @@ class LateRepairTest {
         }
 
         @Override
-        public MarkerRuns neededMarkers(MarkerIndex index) {
-            return index.aborts();
+        public ReadOptions options() {
+            return new ReadOptions(ReadOptions.Reader.CONSUMER, true, false, ReadOptions.STORED.hidden(), null);
         }
 
         @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
-            served(limits, slice, Outcomes.NONE);
-        }
-
-        @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice, Outcomes outcomes) {
+        public void served(ServedRead read) {
+            LogSlice slice = read.slice();
+            Outcomes outcomes = Objects.requireNonNullElse(read.outcomes(), Outcomes.NONE);
             results.add(outcomes.isAborted(slice.buffers().get(0)) ? "aborted" : "committed");
             slice.close();
         }

@@ -437,7 +437,8 @@ class LostFilesTest {
         }
 
         @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
+        public void served(ServedRead read) {
+            LogSlice slice = read.slice();
             results.add("up to " + slice.endOffset());
             slice.close();
         }

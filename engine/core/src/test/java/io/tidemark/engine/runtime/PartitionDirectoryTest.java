@@ -839,7 +839,8 @@ class PartitionDirectoryTest {
     private void read(long offset, long waitMs) {
         ReadReply reply = new ReadReply() {
             @Override
-            public void served(Effect.ServeFetch limits, LogSlice slice) {
+            public void served(ServedRead read) {
+                LogSlice slice = read.slice();
                 replies.add("read up to " + slice.endOffset());
                 slice.close();
             }

@@ -14,8 +14,6 @@ import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.replication.MarkerIndex;
-import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.engine.runtime.read.TruncationCounter;
@@ -382,20 +380,17 @@ class StoredTransactionsTest {
         List<Long> offsets;
 
         @Override
-        public MarkerRuns neededMarkers(MarkerIndex index) {
-            return index.aborts();
+        public ReadOptions options() {
+            return new ReadOptions(ReadOptions.Reader.CONSUMER, true, false, ReadOptions.STORED.hidden(), null);
         }
 
         @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice, Outcomes outcomes) {
+        public void served(ServedRead read) {
+            LogSlice slice = read.slice();
+            Outcomes outcomes = Objects.requireNonNullElse(read.outcomes(), Outcomes.NONE);
             try (slice) {
                 offsets = visible(slice, outcomes);
             }
-        }
-
-        @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
-            served(limits, slice, Outcomes.NONE);
         }
 
         @Override

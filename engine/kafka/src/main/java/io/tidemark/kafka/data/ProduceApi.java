@@ -29,6 +29,7 @@ import io.tidemark.v1.TopicState;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -271,9 +272,9 @@ final class ProduceApi {
                     && !startsAtZero
                     && refused.mayResume(
                             partition, sequence, mayReorder && leaderEpoch > 0 && hasOtherBrokers(partition.topic()));
-            if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
-                writes.produceUnpaced(call.context(), request, mayResume, outcome::complete);
-            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, mayResume, outcome::complete)) {
+            OptionalInt waiting =
+                    leftMs > Math.max(0, timeoutMs - OPENING_WAIT_MS) ? OptionalInt.of(brokerId) : OptionalInt.empty();
+            if (!writes.produceForKafka(call.context(), request, waiting, mayResume, outcome::complete)) {
                 return false;
             }
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {

@@ -7,6 +7,7 @@ import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.ServedRead;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.Batches;
 import io.tidemark.record.Crc;
@@ -117,7 +118,8 @@ final class CoordinatorLoad<S> {
         }
 
         @Override
-        public void served(Effect.ServeFetch limits, LogSlice slice) {
+        public void served(ServedRead read) {
+            LogSlice slice = read.slice();
             byte[] bytes;
             try (slice) {
                 bytes = slice.copy();

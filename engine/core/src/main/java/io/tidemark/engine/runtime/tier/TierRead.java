@@ -11,6 +11,7 @@ public final class TierRead {
 
     private final String user;
     private final long deadlineMs;
+    private volatile boolean isUsed;
     private volatile boolean isLoading;
     private volatile long compactedEndOffset;
     private volatile String failure = "";
@@ -27,6 +28,15 @@ public final class TierRead {
 
     public long deadlineMs() {
         return deadlineMs;
+    }
+
+    /** Whether the request has turned to the tier. */
+    public boolean isUsed() {
+        return isUsed;
+    }
+
+    public void setUsed() {
+        isUsed = true;
     }
 
     /** Whether the response is empty only because its block has not arrived. */
