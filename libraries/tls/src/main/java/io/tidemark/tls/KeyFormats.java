@@ -1,24 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.tls;
 
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.HexFormat;
 import java.util.List;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
+import org.bouncycastle.openssl.EncryptionException;
+import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.bc.BcPEMDecryptorProvider;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
 
-/**
- * Decodes private keys. The JDK reads only PKCS#8, so the older formats are wrapped in its envelope; a library for that would
- * add 9 MB to every client. Malformed input may cause any runtime exception.
- */
+/** Decodes private keys. Malformed input may cause any runtime exception. */
 final class KeyFormats {
-    private static final int SEC1_CURVE = 0xa0;
-    private static final byte[] VERSION_0 = HexFormat.of().parseHex("020100");
-    private static final byte[] RSA_ALGORITHM = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
-    private static final byte[] EC_OID = HexFormat.of().parseHex("06072a8648ce3d0201");
-
     private KeyFormats() {}
 
     static PrivateKey fromPkcs8(byte[] der) throws GeneralSecurityException {
@@ -34,20 +39,32 @@ final class KeyFormats {
         throw unsupported;
     }
 
-    static PrivateKey fromPkcs1(byte[] der) throws GeneralSecurityException {
-        return wrap(RSA_ALGORITHM, der);
-    }
+    /** Converts the keys that the JDK cannot read. A class of its own, so that only they load Bouncy Castle, which is slow. */
+    static final class OpenSsl {
+        private OpenSsl() {}
 
-    /** RFC 5915: the curve is a field of the key, which PKCS#8 repeats in its algorithm identifier. */
-    static PrivateKey fromSec1(byte[] der) throws GeneralSecurityException {
-        Der curve = Der.parse(der).children().stream()
-                .filter(field -> field.tag == SEC1_CURVE)
-                .findFirst()
-                .orElseThrow();
-        return wrap(Der.encode(Der.SEQUENCE, EC_OID, curve.content), der);
-    }
-
-    private static PrivateKey wrap(byte[] algorithm, byte[] key) throws GeneralSecurityException {
-        return fromPkcs8(Der.encode(Der.SEQUENCE, VERSION_0, algorithm, Der.encode(Der.OCTET_STRING, key)));
+        /** Takes one PEM block with an encrypted, PKCS#1 or SEC1 key. An unknown cipher causes a {@link NoSuchAlgorithmException}. */
+        static byte[] toPkcs8(String pem, String password) throws IOException, GeneralSecurityException {
+            try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+                Object key = parser.readObject();
+                if (key instanceof PKCS8EncryptedPrivateKeyInfo encrypted) {
+                    return encrypted
+                            .decryptPrivateKeyInfo(new JcePKCSPBEInputDecryptorProviderBuilder()
+                                    .setProvider(new BouncyCastleProvider())
+                                    .build(password.toCharArray()))
+                            .getEncoded();
+                }
+                if (key instanceof PEMEncryptedKeyPair encrypted) {
+                    // OpenSSL hashes the password's UTF-8 bytes, and this decryptor takes one byte from each character.
+                    String bytes = new String(password.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+                    key = encrypted.decryptKeyPair(new BcPEMDecryptorProvider(bytes.toCharArray()));
+                }
+                return ((PEMKeyPair) key).getPrivateKeyInfo().getEncoded();
+            } catch (PKCSException | EncryptionException e) {
+                boolean isUnsupported = e.getCause() instanceof OperatorCreationException
+                        || String.valueOf(e.getMessage()).startsWith("unknown encryption");
+                throw isUnsupported ? new NoSuchAlgorithmException(e) : new GeneralSecurityException(e);
+            }
+        }
     }
 }

@@ -32,7 +32,7 @@ final class KeyStores {
         // PKCS#12 is a sequence with a long or indefinite length, whose first element is the integer 3.
         int lengthBytes = Byte.toUnsignedInt(bytes.get(1)) - 0x80;
         return bytes.getInt(0) == JKS_MAGIC
-                || (bytes.get(0) == Der.SEQUENCE
+                || (bytes.get(0) == Pem.DER_SEQUENCE
                         && lengthBytes >= 0
                         && lengthBytes <= Integer.BYTES
                         && bytes.getInt(2 + lengthBytes) >>> Byte.SIZE == PKCS12_VERSION);
@@ -89,7 +89,7 @@ final class KeyStores {
     private static KeyStore open(Path file, @Nullable String password) throws TlsException {
         byte[] bytes = Pem.read(file);
         try {
-            KeyStore store = KeyStore.getInstance(bytes[0] == Der.SEQUENCE ? "PKCS12" : "JKS");
+            KeyStore store = KeyStore.getInstance(bytes[0] == Pem.DER_SEQUENCE ? "PKCS12" : "JKS");
             store.load(new ByteArrayInputStream(bytes), password == null ? null : password.toCharArray());
             return store;
         } catch (GeneralSecurityException | IOException | RuntimeException e) {

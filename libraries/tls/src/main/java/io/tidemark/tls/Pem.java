@@ -19,27 +19,34 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads PEM files (RFC 7468). Text outside the blocks, a byte order mark, indentation and CRLF line endings are ignored. UTF-16 is accepted. */
 public final class Pem {
+    /** The first byte of a DER file, as opposed to PEM. */
+    static final int DER_SEQUENCE = 0x30;
+
     private static final int FILE_MAX_BYTES = 1 << 20;
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
-
-    private static final Pattern DEK_INFO = Pattern.compile("DEK-Info: *([\\w-]+),(\\p{XDigit}+)");
 
     private Pem() {}
 
     private record Block(String label, String body) {
+        String text() {
+            return "-----BEGIN " + label + "-----\n"
+                    + body.lines().map(String::strip).collect(Collectors.joining("\n")) + "\n-----END " + label
+                    + "-----";
+        }
+
         byte[] decode() {
             return Base64.getDecoder().decode(body.replaceAll("\\s", ""));
         }
@@ -80,16 +87,14 @@ public final class Pem {
                     + " is encrypted; set its password, or decrypt it with `openssl pkey`");
         }
         try {
-            byte[] der = encrypted ? decrypt(key, Objects.requireNonNull(password)) : key.decode();
-            return switch (key.label()) {
-                case "RSA PRIVATE KEY" -> KeyFormats.fromPkcs1(der);
-                case "EC PRIVATE KEY" -> KeyFormats.fromSec1(der);
-                default -> KeyFormats.fromPkcs8(der);
-            };
+            return KeyFormats.fromPkcs8(
+                    key.label().equals("PRIVATE KEY")
+                            ? key.decode()
+                            : KeyFormats.OpenSsl.toPkcs8(key.text(), Objects.requireNonNullElse(password, "")));
         } catch (NoSuchAlgorithmException e) {
             throw new TlsException(
-                    "the private key in " + file + " is encrypted with " + e.getMessage()
-                            + "; convert it with `openssl pkcs8 -topk8`",
+                    "the private key in " + file
+                            + " is encrypted with a cipher other than AES-CBC and 3DES; convert it with `openssl pkcs8 -topk8`",
                     e);
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw new TlsException(
@@ -100,16 +105,6 @@ public final class Pem {
                                     + " is corrupt or of an unsupported type; use an RSA key, or an EC key on P-256 or P-384",
                     e);
         }
-    }
-
-    private static byte[] decrypt(Block key, String password) throws GeneralSecurityException, IOException {
-        Matcher header = DEK_INFO.matcher(key.body());
-        if (!header.find()) {
-            return KeyEncryption.decryptPkcs8(key.decode(), password);
-        }
-        byte[] encrypted = new Block(key.label(), key.body().substring(header.end())).decode();
-        return KeyEncryption.decryptTraditional(
-                header.group(1), HexFormat.of().parseHex(header.group(2)), encrypted, password);
     }
 
     /** The decoded blocks of one kind; at least one. Bad Base64 causes an {@link IllegalArgumentException}. */

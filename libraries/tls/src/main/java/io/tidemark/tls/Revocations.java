@@ -30,7 +30,7 @@ record Revocations(List<X509CRL> lists) {
         byte[] bytes = Pem.read(file);
         List<X509CRL> lists = new ArrayList<>();
         try {
-            boolean isDer = bytes.length > 1 && bytes[0] == Der.SEQUENCE && bytes[1] < 0;
+            boolean isDer = bytes.length > 1 && bytes[0] == Pem.DER_SEQUENCE && bytes[1] < 0;
             for (byte[] der : isDer ? List.of(bytes) : Pem.contents(file, "X509 CRL")) {
                 ByteArrayInputStream rest = new ByteArrayInputStream(der);
                 do {

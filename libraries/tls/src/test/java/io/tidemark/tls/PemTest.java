@@ -137,6 +137,8 @@ class PemTest {
     @ValueSource(
             strings = {
                 "pkcs8 -topk8",
+                "pkcs8 -topk8 -scrypt",
+                "pkcs8 -topk8 -v2 camellia128",
                 "pkcs8 -topk8 -v2 des3",
                 "pkcs8 -topk8 -v2 aes192 -v2prf hmacWithSHA512",
                 "pkcs8 -topk8 -v2 aes128 -v2prf hmacWithSHA1",
@@ -149,10 +151,11 @@ class PemTest {
         for (String generate : List.of("genrsa -out key 2048", "ecparam -genkey -name prime256v1 -out key")) {
             openssl(generate);
             openssl("req -x509 -key key -out crt -subj /CN=n");
-            openssl(encrypt + " -in key -out encrypted -passout pass:secret");
+            Files.writeString(directory.resolve("password"), "sécret");
+            openssl(encrypt + " -in key -out encrypted -passout file:password");
             Path encrypted = directory.resolve("encrypted");
 
-            assertThat(KeyMaterial.load(directory.resolve("crt"), encrypted, new StorePasswords("secret", null, null)))
+            assertThat(KeyMaterial.load(directory.resolve("crt"), encrypted, new StorePasswords("sécret", null, null)))
                     .hasToString("CN=n");
             assertThatThrownBy(() -> Pem.privateKey(encrypted, "wrong")).hasMessageContaining("check the password");
         }
@@ -160,7 +163,7 @@ class PemTest {
 
     @Tag("full")
     @ParameterizedTest
-    @ValueSource(strings = {"pkcs8 -topk8 -scrypt", "pkcs8 -topk8 -v2 camellia128", "pkey -traditional -camellia128"})
+    @ValueSource(strings = {"pkcs8 -topk8 -v2 sm4", "pkey -traditional -camellia128"})
     void anUnsupportedSchemeIsNotReportedAsAWrongPassword(String encrypt) throws Exception {
         openssl("ecparam -genkey -name prime256v1 -out key");
         openssl(encrypt + " -in key -out encrypted -passout pass:secret");

@@ -237,9 +237,9 @@ class ArchitectureTest {
                     resideInAnyPackage("io.tidemark.engine..", "io.tidemark.metadata..", "io.tidemark.cli.."));
 
     @ArchTest
-    static final ArchRule onlyCertificateIssuingUsesBouncyCastle = noClasses()
+    static final ArchRule onlyCertificatesAndKeysUseBouncyCastle = noClasses()
             .that()
-            .resideOutsideOfPackage("io.tidemark.pki..")
+            .resideOutsideOfPackages("io.tidemark.pki..", "io.tidemark.tls..")
             .should()
             .dependOnClassesThat(resideInAPackage("org.bouncycastle.."));
 
