@@ -4,7 +4,7 @@
 <module name="Checker">
   <module name="FileLength"><property name="max" value="500"/></module>
   <module name="JavadocPackage"/>
-  <module name="SuppressionSingleFilter"><property name="checks" value="Javadoc"/><property name="files" value="src.test.java|docs.examples"/></module>
+  <module name="SuppressionSingleFilter"><property name="checks" value="Javadoc"/><property name="files" value="src.(test|fixtures).java|docs.examples"/></module>
   <!-- Tests that were over a cap before the caps applied to tests. This list does not grow. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="FileLength|MethodLength|ParameterNumber"/>

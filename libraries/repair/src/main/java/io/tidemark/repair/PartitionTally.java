@@ -36,6 +36,8 @@ public final class PartitionTally {
     private long missedLastOffset = -1;
 
     /**
+     * What the selection matches in one partition.
+     *
      * @param records the selected records, without the aborted ones
      * @param alreadyHidden how many of both other retractions hide
      */

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -125,8 +126,11 @@ class FeatureUpgradeTest {
                 .isEqualTo(Durability.FLUSHED);
         assertThat(TopicConfigs.of(cluster.image, optedOut).durability()).isEqualTo(Durability.REPLICATED);
         assertThat(List.of(TestCluster.TOPIC, optedOut, flushed, created))
-                .filteredOn(id ->
-                        cluster.image.topics().get(id).partitions().get(0).elr().contains(0))
+                .filteredOn(id -> Objects.requireNonNull(cluster.image.topics().get(id))
+                        .partitions()
+                        .get(0)
+                        .elr()
+                        .contains(0))
                 .containsExactly(flushed, created);
     }
 

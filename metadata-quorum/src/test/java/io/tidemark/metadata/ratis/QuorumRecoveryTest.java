@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -318,7 +319,7 @@ class QuorumRecoveryTest {
             List<String> paths = RecordingFile.readAllEvents(recorded).stream()
                     .map(event -> String.valueOf(event.getString("path")))
                     .toList();
-            Path group = current(quorum, away).getParent();
+            Path group = Objects.requireNonNull(current(quorum, away).getParent());
             assertThat(paths)
                     .anyMatch(path -> path.matches(Pattern.quote(group + "/tmp/") + ".*/snapshot\\.\\d+_\\d+"));
             assertThat(paths).contains(group.toString());

@@ -35,7 +35,7 @@ public final class ProduceService extends ProduceServiceGrpc.ProduceServiceImplB
 
     @Override
     public void produce(ProduceRequest request, StreamObserver<ProduceResponse> observer) {
-        writes.produce(CallContext.current(), request, new UnaryResponder<>(observer)::respond);
+        writes.produce(CallContext.current(), request, () -> {}, new UnaryResponder<>(observer)::respond);
     }
 
     @Override

@@ -69,7 +69,7 @@ final class LogFaults {
 
     /** Reports corruption that blocked a change the replica waits for. The replica always stops. */
     void changeIsBarred(DamagedLogException found) {
-        deliver((host, nowMs) -> host.stopForRepair(String.valueOf(found.getMessage()), nowMs));
+        deliver((host, nowMs) -> host.damage.stopForRepair(String.valueOf(found.getMessage()), nowMs));
     }
 
     /** Rejects a read on the shard thread and notifies the host. */
@@ -89,13 +89,13 @@ final class LogFaults {
      */
     private void refuseDamaged(DamagedLogException found, Reply reply, int leaderEpoch) {
         shard.deliver(key, reply, (host, nowMs) -> {
-            boolean goesOn = host.hasLog(log) && !stops(host, found, nowMs) && !host.isRepairPending();
+            boolean goesOn = host.hasLog(log) && !stops(host, found, nowMs) && !host.damage.isRepairPending();
             reply.rejected(rejection(goesOn ? ReplicaError.CORRUPT_BATCH : ReplicaError.LOG_OFFLINE, leaderEpoch));
         });
     }
 
     private static boolean stops(PartitionHost host, DamagedLogException found, long nowMs) {
-        return host.damaged(String.valueOf(found.getMessage()), nowMs);
+        return host.damage.damaged(String.valueOf(found.getMessage()), nowMs);
     }
 
     private static ReplicaInput stop(IOException failure) {

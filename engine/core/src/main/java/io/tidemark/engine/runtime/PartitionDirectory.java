@@ -212,7 +212,7 @@ public final class PartitionDirectory {
     /** Handles corruption in an open log: the replica stops, unless no other is in sync. Any thread. */
     void onDamage(PartitionKey key, String detail) {
         ports.damaged().note(key, detail);
-        shardFor(key).deliver(key, (host, nowMs) -> host.damaged(detail, nowMs));
+        shardFor(key).deliver(key, (host, nowMs) -> host.damage.damaged(detail, nowMs));
     }
 
     /** Reopens corrupt logs that nothing relies on any more. The intact prefix stays and the rest is refetched. */
@@ -429,7 +429,7 @@ public final class PartitionDirectory {
             HostTier.update(host, service, assigned.tier(), assigned.topic(), () -> replaceLog(host.key()), nowMs);
         }
         host.accept((r, now, out) -> r.onAssignment(assigned.assignment(), now, out), nowMs);
-        host.checkKnownDamage(nowMs);
+        host.damage.checkKnownDamage(nowMs);
         if (assigned.topic().isDeleted()) {
             host.rest(nowMs);
         }

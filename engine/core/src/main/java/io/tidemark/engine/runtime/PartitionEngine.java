@@ -153,7 +153,12 @@ public final class PartitionEngine {
         if (isIntact) {
             damaged.onRepaired(key);
         }
-        shards.shardFor(key).deliver(key, isIntact ? PartitionHost::onRepaired : PartitionHost::checkKnownDamage);
+        shards.shardFor(key)
+                .deliver(
+                        key,
+                        isIntact
+                                ? (repaired, atMs) -> repaired.damage.onRepaired(atMs)
+                                : (repaired, atMs) -> repaired.damage.checkKnownDamage(atMs));
     }
 
     private CompletionStage<?> reportLogEnds(BrokerLife life, SortedMap<PartitionKey, LogEndReports.LogEnd> ends) {

@@ -47,6 +47,7 @@ public final class PartitionHost {
     final HostLog log;
     final HostPorts ports;
     final PartitionShard shard;
+    final HostDamage damage = new HostDamage(this);
     final ReplyTable replies = new ReplyTable();
     final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
 
@@ -56,10 +57,6 @@ public final class PartitionHost {
     private long heldFetchDueMs = NEVER_MS;
     private long weakWriteMs = NEVER_MS;
     private boolean draining;
-    /** Log corruption only once: readers keep hitting it when no other replica can take over. */
-    private boolean damageLogged;
-
-    private boolean awaitsRepair;
     /** The lease state last passed to the replica, which initially assumes a valid lease. */
     private boolean replicaLease = true;
 
@@ -317,68 +314,6 @@ public final class PartitionHost {
         }
     }
 
-    /**
-     * Handles corruption. The replica keeps serving what it has, unless it cannot be repaired in place and another
-     * replica is in sync. It then stops, and refetches its log later.
-     *
-     * @return whether the replica has stopped
-     */
-    boolean damaged(String detail, long nowMs) {
-        if (offlineReason != null) {
-            return true;
-        }
-        noteDamage(detail);
-        if (ports.damaged().repairs().keeps(key) || !ports.damaged().isHeldElsewhere(state().committedIsr())) {
-            return false;
-        }
-        stopForRepair(detail, nowMs);
-        return true;
-    }
-
-    /** Stops a corrupt replica, unless that has happened already, and has it repaired once nothing relies on it. */
-    void stopForRepair(String detail, long nowMs) {
-        if (awaitsRepair) {
-            return;
-        }
-        awaitsRepair = true;
-        noteDamage(detail);
-        ReplicaState state = replica.state();
-        String reason = "corruption found: " + detail;
-        accept((r, now, out) -> r.onLogFailed(reason, now, out), nowMs);
-        ports.damageFound(key, state.leaderEpoch(), state.committedIsr(), reason);
-    }
-
-    /** The only copy of a corrupt log stops as soon as another replica is in sync. */
-    void checkKnownDamage(long nowMs) {
-        admitRepaired(nowMs);
-        String detail = ports.damaged().knownOf(key);
-        if (detail != null) {
-            damaged(detail, nowMs);
-        }
-    }
-
-    boolean isRepairPending() {
-        return ports.damaged().repairs().isPending(key);
-    }
-
-    void onRepaired(long nowMs) {
-        damageLogged = false;
-        admitRepaired(nowMs);
-    }
-
-    private void admitRepaired(long nowMs) {
-        acceptIfAny(offlineReason == null ? log.admitRepaired() : null, nowMs);
-    }
-
-    private void noteDamage(String detail) {
-        ports.damaged().note(key, detail);
-        if (!damageLogged) {
-            damageLogged = true;
-            LOG.warn("The local replica of {} is corrupt: {}", label(), detail);
-            ports.metrics().damageFound();
-        }
-    }
-
     /** Passes a leader's response to the replica, once its digests are stored. */
     void onFetchReply(FetchReply reply, long nowMs) {
         if (reply.error() == null) {
@@ -503,7 +438,7 @@ public final class PartitionHost {
         ports.metrics().partitionWentOffline();
     }
 
-    private void acceptIfAny(@Nullable ReplicaInput input, long nowMs) {
+    void acceptIfAny(@Nullable ReplicaInput input, long nowMs) {
         if (input != null) {
             accept(input, nowMs);
         }

@@ -104,7 +104,7 @@ final class TierExit {
             obstacle = "its leader is verifying its log";
         } else {
             obstacle = "its leader's log is corrupt: " + problem + "; see 'tidemark cluster health'";
-            host.damaged(problem, nowMs);
+            host.damage.damaged(problem, nowMs);
         }
     }
 

@@ -444,7 +444,7 @@ final class TierLeader {
             onFailure(lost.getMessage() + "; " + advice(job.base), nowMs);
         } else if (cause instanceof DamagedLogException damaged) {
             onFailure("the local log is corrupt: " + damaged.getMessage(), nowMs);
-            host.damaged(String.valueOf(damaged.getMessage()), nowMs);
+            host.damage.damaged(String.valueOf(damaged.getMessage()), nowMs);
         } else if (!(cause instanceof OffsetOutOfRangeException)) {
             onFailure("failed to read the local log: " + cause, nowMs);
         }

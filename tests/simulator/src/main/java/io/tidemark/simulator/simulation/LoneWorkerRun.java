@@ -93,7 +93,7 @@ final class LoneWorkerRun {
                 .setTimeoutMs(1_000)
                 .addAllRecords(Collections.nCopies(SimShareWorker.JOBS, Record.getDefaultInstance()))
                 .build();
-        leader.requests().produce().produce(RequestContext.LOCAL, request, response -> {
+        leader.requests().produce().produce(RequestContext.LOCAL, request, () -> {}, response -> {
             if (response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
                 filled.add(partition);
             }

@@ -82,6 +82,7 @@ final class PeerCalls {
                     .produce(
                             RequestContext.LOCAL,
                             call.getDeadLetters(),
+                            () -> {},
                             response -> done.accept(Results.failed(response.getError(), response.getErrorMessage())));
         } else if (WireIds.fromWire(change.getTopicId()) == null
                 || change.getStartOffset() < 0

@@ -29,9 +29,9 @@ import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -56,7 +56,7 @@ public final class GroupHost implements ImageListener {
     private final MetadataClient metadata;
     private final CoordinatorParts parts;
     private final CoordinatorTopic topic;
-    private final SortedMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
+    private final NavigableMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
     private final Ledger ledger = Ledger.ofJvm();
     private final PendingRequests pending =
             new PendingRequests(ledger.account(Budget.GROUP_REQUESTS, ledger.ceiling(Budget.GROUP_REQUESTS)));

@@ -43,7 +43,9 @@ public final class SimWrite {
                 .setBatch(UnsafeByteOperations.unsafeWrap(batch))
                 .build();
         broker.oracleRequestOpened(this, request.timeoutMs());
-        broker.requests().produce().produce(RequestContext.LOCAL, message, response -> onResponse(batch, response));
+        broker.requests()
+                .produce()
+                .produce(RequestContext.LOCAL, message, () -> {}, response -> onResponse(batch, response));
     }
 
     private void onResponse(ByteBuffer batch, ProduceResponse response) {

@@ -119,7 +119,7 @@ final class SwitchClients {
                         .build();
                 return wire.call(process, asked, Wire.leaderOf(image, Site.TOPIC, partition), leader -> {
                     CompletableFuture<ProduceResponse> answer = new CompletableFuture<>();
-                    leader.requests().produce().produce(RequestContext.LOCAL, request, answer::complete);
+                    leader.requests().produce().produce(RequestContext.LOCAL, request, () -> {}, answer::complete);
                     return answer.thenAccept(response -> {
                         Wire.require(response.getError());
                         oracle.onAcknowledged(
