@@ -240,7 +240,7 @@ final class TieredCluster {
             SimBroker leader = leader();
             stage.world().after(0, leader, World.TASK, () -> leader.requests()
                     .produce()
-                    .produce(RequestContext.LOCAL, request, response::complete));
+                    .produce(RequestContext.LOCAL, request, () -> {}, response::complete));
             assertThat(await(response).getErrorMessage()).isEmpty();
             return response.join();
         }
