@@ -7,8 +7,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A topic whose name shows that it holds another topic's records. Restores, restore drills, failbacks and dead letters create
- * them.
+ * A topic whose name shows that it holds another topic's records. Restores, restore drills, failbacks, undeletions and dead
+ * letters create them.
  *
  * @param original the other topic's name, or only its start if {@code shortened}
  * @param scratch whether it is the temporary copy of a drill, which never affects the original
@@ -17,7 +17,7 @@ record TopicCopy(String original, boolean shortened, boolean scratch) {
     private static final int NAME_MAX_CHARS = 249;
     private static final String DRILL_PREFIX = "restore-drill.";
     private static final Pattern SUFFIX =
-            Pattern.compile("\\.(?:(?:replaced|restoring)-\\p{XDigit}{8}|diverged\\.\\d+)$");
+            Pattern.compile("\\.(?:(?:replaced|restoring|undeleted)-\\p{XDigit}{8}|diverged\\.\\d+)$");
     private static final Pattern SHORTENED_DRILL = Pattern.compile("\\.long-\\p{XDigit}{8}$");
 
     /** The topic whose dead letters go to this one by default; null if there is none. */

@@ -251,6 +251,8 @@ class AclAuthorizerTest {
         assertThat(List.of(
                         "payroll.replaced-1a2b3c4d",
                         "payroll.restoring-1a2b3c4d",
+                        "payroll.undeleted-1a2b3c4d",
+                        "payroll.undeleted-1a2b3c4d.share-dlq",
                         "payroll.diverged.12",
                         "payroll.diverged.1.replaced-1a2b3c4d",
                         "payroll.share-dlq",
