@@ -12,6 +12,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.StayingNames;
@@ -25,6 +26,8 @@ import io.tidemark.mirror.source.UnlistedStates;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AuthorizationMode;
+import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ExportUsersResponse;
@@ -59,6 +62,10 @@ import java.util.stream.IntStream;
 
 /** Reads a Tidemark cluster's metadata with the admin clients. */
 final class TidemarkSource implements MirrorSource, InspectedSource {
+    private static final Map<String, String> SAFE_DEFAULTS = Map.of(
+            TopicConfigs.DURABILITY.name(), TopicConfigs.DURABILITY.defaultText(),
+            TopicConfigs.DELETE_GRACE_MS.name(), TopicConfigs.DELETE_GRACE_MS.defaultText());
+
     private final ClientConfig config;
     private final Admin admin;
     private final GroupAdmin groups;
@@ -167,8 +174,17 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
 
     @Override
     public Map<String, String> configs(String topic) {
+        return effective(call(() -> admin.describeConfigs(topic)));
+    }
+
+    /** A copy stores these values as overrides, so an older source's unsafe defaults would outlast its upgrade or a failover. */
+    static Map<String, String> effective(List<ConfigEntry> entries) {
         Map<String, String> configs = new TreeMap<>();
-        call(() -> admin.describeConfigs(topic)).forEach(entry -> configs.put(entry.getName(), entry.getValue()));
+        for (ConfigEntry entry : entries) {
+            String name = entry.getName();
+            boolean isUnset = entry.getSource() == ConfigSource.CONFIG_SOURCE_DEFAULT;
+            configs.put(name, isUnset ? SAFE_DEFAULTS.getOrDefault(name, entry.getValue()) : entry.getValue());
+        }
         return configs;
     }
 
