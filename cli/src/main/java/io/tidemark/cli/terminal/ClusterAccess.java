@@ -44,6 +44,22 @@ public final class ClusterAccess {
                 servers, directory, merged(file == null ? Map.of() : ClientFile.read(file), overrides), overrides);
     }
 
+    /** For a settings file and a directory that both come from the environment. Neither may silently override the other. */
+    static ClusterAccess ofEnvironment(Path file, @Nullable Path directory, Map<String, String> overrides) {
+        Map<String, String> own = merged(ClientFile.read(file), overrides);
+        String given = own.get(SERVERS);
+        if (directory != null && given != null && !overrides.containsKey(SERVERS)) {
+            requireCluster(directory, true);
+            if (!addresses(ClusterDirectory.bootstrapOf(directory)).containsAll(addresses(given))) {
+                throw CommandException.usage("$" + ClusterDirectory.ENVIRONMENT + " names the cluster in " + directory
+                        + ", but $" + ClusterOptions.CONFIG_VARIABLE + " names " + given
+                        + "; unset one, or pass --cluster or --client-config-file");
+            }
+            restrictTo(directory, own);
+        }
+        return locate(null, null, own, overrides);
+    }
+
     /** A profile never falls back to the local cluster. */
     static ClusterAccess ofProfile(Path file, Map<String, String> overrides) {
         Map<String, String> own = ClientFile.read(file);
@@ -88,27 +104,37 @@ public final class ClusterAccess {
             Map<String, String> own,
             Map<String, String> overrides) {
         String given = servers == null && directory == null ? own.get(SERVERS) : servers;
-        Path local = ClusterDirectory.resolve(directory);
-        boolean exists = Files.exists(ClusterDirectory.file(local));
         if (given != null && directory == null) {
             return new ClusterAccess(given, own, overrides);
         }
-        if (!exists && ClusterDirectory.isNamed(directory)) {
-            throw CommandException.failed(local + (directory == null ? " ($" + ClusterDirectory.ENVIRONMENT + ")" : "")
-                    + " contains no cluster: check the name, or create one with 'tidemark cluster start --dir " + local
-                    + "'");
-        }
-        if (!exists) {
+        Path local = ClusterDirectory.resolve(directory);
+        if (ClusterDirectory.isNamed(directory)) {
+            requireCluster(local, directory == null);
+        } else if (!Files.exists(ClusterDirectory.file(local))) {
             return new ClusterAccess(DEFAULT_BOOTSTRAP, own, overrides);
         }
         String listed = ClusterDirectory.bootstrapOf(local);
         boolean isLocal = given == null || addresses(listed).containsAll(addresses(given));
         Map<String, String> settings = new TreeMap<>(isLocal ? withCredentials(local, own) : own);
-        // Another cluster may have taken the addresses of a stopped one.
-        if (!Boolean.parseBoolean(own.get(ClientKeys.FOLLOW_REDIRECTS.name()))) {
-            settings.putIfAbsent(ClientKeys.CLUSTER_ID.name(), ClusterDirectory.idOf(local));
-        }
+        restrictTo(local, settings);
         return new ClusterAccess(given == null ? listed : given, settings, overrides);
+    }
+
+    private static void requireCluster(Path directory, boolean isFromEnvironment) {
+        if (!Files.exists(ClusterDirectory.file(directory))) {
+            throw CommandException.failed(
+                    directory + (isFromEnvironment ? " ($" + ClusterDirectory.ENVIRONMENT + ")" : "")
+                            + " contains no cluster: check the name, or create one with 'tidemark cluster start --dir "
+                            + directory
+                            + "'");
+        }
+    }
+
+    /** Another cluster may have taken the addresses of a stopped one. */
+    private static void restrictTo(Path directory, Map<String, String> settings) {
+        if (!Boolean.parseBoolean(settings.get(ClientKeys.FOLLOW_REDIRECTS.name()))) {
+            settings.putIfAbsent(ClientKeys.CLUSTER_ID.name(), ClusterDirectory.idOf(directory));
+        }
     }
 
     boolean isSet(String name) {

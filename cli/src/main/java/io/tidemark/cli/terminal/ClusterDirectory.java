@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The directory of a local cluster, and the file in it that lists the nodes' addresses. */
@@ -27,13 +28,21 @@ public final class ClusterDirectory {
         if (given != null) {
             return given;
         }
-        String named = System.getenv(ENVIRONMENT);
-        return Path.of(named == null || named.isEmpty() ? DEFAULT_NAME : named);
+        return Objects.requireNonNullElse(named(System.getenv()), Path.of(DEFAULT_NAME));
+    }
+
+    /** The directory that the environment names. An empty value usually comes from a mistyped shell variable. */
+    static @Nullable Path named(Map<String, String> environment) {
+        String named = environment.get(ENVIRONMENT);
+        if ("".equals(named)) {
+            throw CommandException.usage("$" + ENVIRONMENT + " is empty; set it to a cluster's directory, or unset it");
+        }
+        return named == null ? null : Path.of(named);
     }
 
     /** Whether an option or the environment names a directory. */
     static boolean isNamed(@Nullable Path given) {
-        return given != null || !System.getenv().getOrDefault(ENVIRONMENT, "").isEmpty();
+        return given != null || named(System.getenv()) != null;
     }
 
     /** The file that describes the cluster. */

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** Which cluster a command talks to, and with which client settings. */
 public final class ClusterOptions {
-    private static final String CONFIG_VARIABLE = "TIDEMARK_CLIENT_CONFIG";
+    static final String CONFIG_VARIABLE = "TIDEMARK_CLIENT_CONFIG";
 
     @Option(
             names = {"--bootstrap-server", "--bootstrap"},
@@ -59,8 +59,10 @@ public final class ClusterOptions {
             // The variable describes the user's usual cluster, not one that is named by its directory.
             boolean usesVariable =
                     clientConfigFile == null && clusterDirectory == null && named != null && !named.isEmpty();
-            access = ClusterAccess.of(
-                    bootstrapServer, clusterDirectory, usesVariable ? Path.of(named) : clientConfigFile, clientConfig);
+            Path file = usesVariable ? Path.of(named) : clientConfigFile;
+            access = usesVariable && bootstrapServer == null
+                    ? ClusterAccess.ofEnvironment(Path.of(named), ClusterDirectory.named(System.getenv()), clientConfig)
+                    : ClusterAccess.of(bootstrapServer, clusterDirectory, file, clientConfig);
         }
         return access;
     }

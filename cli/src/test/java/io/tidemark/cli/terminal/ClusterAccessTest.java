@@ -41,6 +41,35 @@ class ClusterAccessTest {
     }
 
     @Test
+    void twoVariablesMustNameTheSameCluster() throws IOException {
+        Path other = Files.writeString(directory.resolve("other.properties"), "bootstrap.servers=127.0.0.1:3");
+        Path same = Files.writeString(directory.resolve("same.properties"), "bootstrap.servers=127.0.0.1:2");
+
+        assertThatThrownBy(() -> ClusterAccess.ofEnvironment(other, directory, Map.of()))
+                .hasMessageContainingAll("$TIDEMARK_CLUSTER", "$TIDEMARK_CLIENT_CONFIG", "127.0.0.1:3");
+        assertThatThrownBy(() -> ClusterAccess.ofEnvironment(other, directory.resolve("typo"), Map.of()))
+                .hasMessageContaining("contains no cluster");
+        assertThat(ClusterAccess.ofEnvironment(same, directory, Map.of())
+                        .clientConfig(Map.of())
+                        .values())
+                .containsEntry("bootstrap.servers", "127.0.0.1:2")
+                .containsEntry("cluster.id", "east")
+                .doesNotContainKey("sasl.password");
+        assertThat(ClusterAccess.ofEnvironment(other, null, Map.of()).bootstrap())
+                .isEqualTo("127.0.0.1:3");
+        assertThat(ClusterAccess.ofEnvironment(other, directory, Map.of("bootstrap.servers", "127.0.0.1:4"))
+                        .bootstrap())
+                .isEqualTo("127.0.0.1:4");
+    }
+
+    @Test
+    void anEmptyVariableDoesNotSelectTheDefaultCluster() {
+        assertThat(ClusterDirectory.named(Map.of())).isNull();
+        assertThatThrownBy(() -> ClusterDirectory.named(Map.of("TIDEMARK_CLUSTER", "")))
+                .hasMessageContaining("$TIDEMARK_CLUSTER is empty");
+    }
+
+    @Test
     void aSecretIsRefusedAsAnArgument() {
         assertThatThrownBy(() -> settings(null, Map.of("sasl.password", "hunter2")))
                 .hasMessageContaining("must not be an argument")
