@@ -57,20 +57,32 @@ public final class CleanupPlan {
      * @throws CommandException if that would delete records, and the user has not consented
      */
     public boolean allowsConfigs(ConsentOptions consent, String topic, Map<String, String> set, List<String> remove) {
-        Map<String, String> valid = new HashMap<>(set);
-        valid.entrySet()
-                .removeIf(entry -> !CleanupRules.CONFIGS.contains(entry.getKey())
-                        || !TopicConfigs.problems(Map.ofEntries(entry)).isEmpty());
+        Map<String, String> valid = validRules(set);
         List<String> removed =
                 remove.stream().filter(CleanupRules.CONFIGS::contains).toList();
         if (!consent.isConfirmed() && !(valid.isEmpty() && removed.isEmpty())) {
             if (topic.isEmpty()) {
-                planDefaults(TopicConfigs.canonical(valid), removed);
+                planDefaults(valid, removed);
             } else {
-                planTopic(topic, TopicConfigs.canonical(valid), removed);
+                planTopic(topic, valid, removed);
             }
         }
         return decide(consent, "change the configs");
+    }
+
+    /** As {@link #allowsConfigs}, for a new topic. */
+    boolean allowsCreation(ConsentOptions consent, String topic, Map<String, String> configs) {
+        planShortRetention(CleanupRules.of(Map.of()), CleanupRules.of(validRules(configs)));
+        return decide(consent, "create topic " + topic);
+    }
+
+    /** The broker reports the invalid ones. */
+    private static Map<String, String> validRules(Map<String, String> configs) {
+        Map<String, String> valid = new HashMap<>(configs);
+        valid.entrySet()
+                .removeIf(entry -> !CleanupRules.CONFIGS.contains(entry.getKey())
+                        || !TopicConfigs.problems(Map.ofEntries(entry)).isEmpty());
+        return TopicConfigs.canonical(valid);
     }
 
     /** As {@link #allowsConfigs}, for the end of a hold. A compacted topic is meant to be compacted. */
@@ -100,7 +112,7 @@ public final class CleanupPlan {
         CleanupRules after = CleanupRules.of(configs);
         planShortRetention(before, after);
         if (after.deletesMoreThan(before)) {
-            surveyUnheld(List.of(new Change(admin.describeTopics(List.of(name)).get(0), before, after)));
+            surveyChanges(List.of(new Change(admin.describeTopics(List.of(name)).get(0), before, after)));
         }
     }
 
@@ -113,7 +125,7 @@ public final class CleanupPlan {
                         + " with the brokers' own setting, which may delete records"));
         Map<String, String> defaults = values(entries);
         planShortRetention(rules(defaults, Map.of(), Map.of()), rules(defaults, set, Map.of()));
-        surveyUnheld(admin.describeTopics(List.of()).stream()
+        surveyChanges(admin.describeTopics(List.of()).stream()
                 .map(topic -> new Change(
                         topic,
                         rules(defaults, Map.of(), topic.getConfigsMap()),
@@ -128,9 +140,12 @@ public final class CleanupPlan {
         }
     }
 
-    private void surveyUnheld(List<Change> changes) {
+    /** The release of a hold asks about retention, but cannot know that compaction is new. */
+    private void surveyChanges(List<Change> changes) {
         survey(changes.stream()
-                .filter(change -> !change.topic.getStatus().getCleanupHeld())
+                .map(change -> change.topic.getStatus().getCleanupHeld()
+                        ? new Change(change.topic, change.before.withoutRetention(), change.after.withoutRetention())
+                        : change)
                 .toList());
     }
 

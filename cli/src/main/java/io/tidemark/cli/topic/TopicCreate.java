@@ -3,10 +3,12 @@ package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.TopicDescription;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "create",
-        description = "Create a topic.",
+        description = "Create a topic. A retention of less than a minute needs --yes.",
         footer = {"", "Example:", "  tidemark topic create orders --partitions 6 --replication-factor 3"})
 final class TopicCreate implements Callable<Integer> {
     private static final int SAFE_REPLICATION_FACTOR = 3;
@@ -46,6 +48,9 @@ final class TopicCreate implements Callable<Integer> {
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Mixin
+    private ConsentOptions consent = new ConsentOptions();
+
+    @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
@@ -59,7 +64,11 @@ final class TopicCreate implements Callable<Integer> {
     public Integer call() {
         int partitions = positive("--partitions", partitionCount);
         int replicas = positive("--replication-factor", replicationFactor);
-        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+        ClientConfig config = cluster.clientConfig(Map.of());
+        try (Admin admin = session.clients().admin(config)) {
+            if (!new CleanupPlan(session, config, admin).allowsCreation(consent, name, configs)) {
+                return ExitCode.OK;
+            }
             print(admin.createTopic(name, partitions, replicas, configs));
             ConfigWarnings.print(admin, name, configs.keySet(), session.terminal());
         }

@@ -51,7 +51,7 @@ class TopicCommandTest {
 
     @Test
     void createsWithTheClustersDefaultsAndSaysWhatItMade() {
-        CommandRun run = CommandRun.of(cluster, "topic", "create", "orders", "--config", "retention.ms=5");
+        CommandRun run = CommandRun.of(cluster, "topic", "create", "orders", "--config", "retention.ms=5", "--yes");
 
         assertThat(run.out()).isEqualTo("Created topic orders: 1 partition(s), replication factor 3.\n");
         assertThat(run.err()).isEmpty();

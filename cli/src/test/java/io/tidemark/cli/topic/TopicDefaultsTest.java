@@ -187,6 +187,33 @@ class TopicDefaultsTest {
     }
 
     @Test
+    void aNewTopicWithARetentionOfSecondsNeedsConsent() {
+        String command = "topic create brief --config retention.ms=30";
+
+        assertThat(run(2, command).err()).contains("0.03s", "a unit, such as 30d", "--yes");
+        assertThat(run(0, command + " --dry-run").err()).startsWith("would ");
+        assertThat(run(0, "topic create brief --dry-run").err()).startsWith("would create topic brief");
+        assertThat(ADMIN.listTopics()).extracting(TopicListing::getName).doesNotContain("brief");
+
+        run(0, command + " --yes");
+        run(0, "topic delete brief --purge");
+        run(0, command + "d");
+        run(0, "topic delete brief --purge");
+    }
+
+    @Test
+    void compactingAHeldTopicNeedsConsentBecauseItsReleaseDoesNot() {
+        createOld("paused");
+        run(0, "topic hold paused");
+
+        assertThat(run(2, "topic alter paused --set cleanup.policy=compact").err())
+                .contains("let compaction delete more records of paused");
+        assertThat(run(2, "config set cleanup.policy=compact").err()).contains("records of paused");
+
+        run(0, "topic delete paused --purge");
+    }
+
+    @Test
     void aDefaultThatDeletesRecordsNeedsConsentHoweverItReachesTheTopic() {
         try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of());
                 Admin admin = Admin.create(cluster.clientConfig())) {
