@@ -121,6 +121,24 @@ public interface PartitionLog extends Closeable {
     long flush() throws IOException;
 
     /**
+     * Like {@link #flush}, but does not block, and shares one fsync with other logs. Release 0.5.0 cannot recover what this commits.
+     *
+     * @return what starts the write, to be run once after many calls; null if the caller must flush the log instead
+     */
+    default @Nullable Runnable commit(Commit commit) {
+        return null;
+    }
+
+    /** Gets one of the two outcomes of {@link #commit}, on any thread. It must neither block nor throw. */
+    interface Commit {
+        /** Everything that was appended before the call is on disk. */
+        void onDurable(long flushedEndOffset);
+
+        /** The caller must flush the log. */
+        void onDeclined();
+    }
+
+    /**
      * First offset within {@code [logStart, upperOffset)} whose record's timestamp is at or after {@code timestampMs};
      * null when there is none.
      */

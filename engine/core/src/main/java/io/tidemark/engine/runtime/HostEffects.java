@@ -69,7 +69,7 @@ final class HostEffects implements EffectHandler {
 
     @Override
     public void flushLog(Effect.FlushLog effect) {
-        log.requestFlush();
+        log.commit();
     }
 
     private void addIfAny(@Nullable ReplicaInput input) {

@@ -16,6 +16,7 @@ import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.read.TruncationCounter;
 import io.tidemark.engine.runtime.replica.LogEndReports;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -48,6 +49,7 @@ final class HostLog {
     private final PartitionKey key;
     private final PartitionLog log;
     private final HostPorts ports;
+    private final PartitionShard shard;
     private final TruncationCounter cuts = new TruncationCounter();
     private final LogFaults faults;
     private final HostReads reads;
@@ -78,6 +80,7 @@ final class HostLog {
         this.key = key;
         this.log = log;
         this.ports = ports;
+        this.shard = shard;
         this.faults = new LogFaults(key, log, shard);
         this.folds = () -> new ProducerFold(producerExpiryMs, shard.wallMs());
         this.reads = new HostReads(log, cuts, faults, shard, ports.reads(), folds);
@@ -334,6 +337,24 @@ final class HostLog {
     /** Whether the core's log start is ahead of the persisted one. */
     boolean isTrimWaiting() {
         return waitingStart > 0;
+    }
+
+    /** Makes the log durable for an acknowledgement, through the journal if it can. */
+    void commit() {
+        int cutsBefore = cuts.count();
+        Runnable start = ports.image().get().featureLevel() < FeatureLevel.SAFE_DEFAULTS
+                ? null
+                : ports.flusher()
+                        .commit(
+                                this,
+                                endOffset ->
+                                        faults.deliver((host, nowMs) -> flushed(host, endOffset, cutsBefore, nowMs)));
+        if (start == null) {
+            requestFlush();
+        } else {
+            unforcedBytes = 0;
+            shard.atRoundEnd(start);
+        }
     }
 
     void requestFlush() {

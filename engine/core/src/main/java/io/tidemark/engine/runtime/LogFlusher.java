@@ -2,12 +2,15 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.health.Progress;
+import io.tidemark.engine.log.PartitionLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +22,8 @@ final class LogFlusher {
     private final ExecutorService threads;
     private final AtomicLong started = new AtomicLong();
     private final AtomicLong completed = new AtomicLong();
+    private final AtomicLong committing = new AtomicLong();
+    private final AtomicLong commits = new AtomicLong();
 
     LogFlusher(ExecutorService threads) {
         this.threads = threads;
@@ -44,6 +49,35 @@ final class LogFlusher {
             waiting.remove(log);
             LOG.debug("Skipped the fsync of {}: the node is shutting down", log.key());
         }
+    }
+
+    /** See {@link PartitionLog#commit}. If the journal declines later, this schedules the fsync. */
+    @Nullable
+    Runnable commit(HostLog log, LongConsumer onDurable) {
+        committing.incrementAndGet();
+        Runnable start = log.port().commit(new PartitionLog.Commit() {
+            @Override
+            public void onDurable(long flushedEndOffset) {
+                commits.incrementAndGet();
+                committing.decrementAndGet();
+                onDurable.accept(flushedEndOffset);
+            }
+
+            @Override
+            public void onDeclined() {
+                committing.decrementAndGet();
+                request(log);
+            }
+        });
+        if (start == null) {
+            committing.decrementAndGet();
+        }
+        return start;
+    }
+
+    /** The {@link Progress} of the journal. */
+    long journalMarker() {
+        return committing.get() > 0 ? commits.get() : Progress.IDLE;
     }
 
     /** The {@link Progress} of the fsyncs that acknowledgements wait for. */

@@ -193,6 +193,7 @@ public final class PartitionEngine {
         List<Progress> workers = new ArrayList<>();
         shards.all().forEach(shard -> workers.add(shard.progress()));
         workers.add(flusher::progressMarker);
+        workers.add(flusher::journalMarker);
         return workers;
     }
 

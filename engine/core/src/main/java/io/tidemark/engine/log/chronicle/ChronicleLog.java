@@ -16,6 +16,7 @@ import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.log.chronicle.files.Pace;
 import io.tidemark.engine.log.chronicle.files.SegmentGoneException;
+import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.BlockSize;
 import io.tidemark.engine.log.chronicle.segment.LogView;
 import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
@@ -39,6 +40,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
     private final LogReader reader;
     private final LogAppender appender;
     private final LogFlush flush;
+    private final LogJournal journal;
     private final Housekeeping housekeeping;
     private final LogScrub scrub;
     private final LogRepair repair;
@@ -55,8 +57,15 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
     private volatile long segmentBytes;
     private volatile boolean used = true;
     private volatile long lastUse;
+    volatile boolean isClosedCleanly;
 
-    ChronicleLog(LogPlace place, LogConfig given, Recovery recovery, OpenLogLimit awakeLogs, Runnable onClosed) {
+    ChronicleLog(
+            LogPlace place,
+            LogConfig given,
+            Recovery recovery,
+            OpenLogLimit awakeLogs,
+            Journal shared,
+            Runnable onClosed) {
         LogConfig config = place.parts().volume().fit(given);
         LogState state = recovery.state();
         this.awakeLogs = awakeLogs;
@@ -72,7 +81,8 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         this.reader = new LogReader(place.identity(), state::view, BlockSize.initial(config));
         this.housekeeping = new Housekeeping(place, state, bases, recovery.listed(), this::releaseIfResting);
         this.appender = new LogAppender(place, config, state, housekeeping, bases, recovery.lastNumber());
-        this.flush = new LogFlush(state);
+        this.journal = new LogJournal(place, state, shared, this::releaseIfResting);
+        this.flush = new LogFlush(state, journal);
         this.segmentBytes = config.segmentBytes();
         this.cleaner = new LogCleaner(place, state, housekeeping, folds);
         housekeeping.delete(recovery.superseded());
@@ -205,6 +215,17 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         } finally {
             releaseIfResting();
         }
+    }
+
+    /** Fsyncs the log for a checkpoint. Returns false if it was discarded meanwhile, which turns its fsyncs into no-ops. */
+    boolean settle() throws IOException {
+        flush();
+        return !state.isClosed() || isClosedCleanly;
+    }
+
+    @Override
+    public @Nullable Runnable commit(Commit commit) {
+        return journal.submit(commit);
     }
 
     @Override
@@ -446,6 +467,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
                 appender.rest();
                 state.mark(true);
                 state.forceMark();
+                isClosedCleanly = true;
             }
         } finally {
             release();

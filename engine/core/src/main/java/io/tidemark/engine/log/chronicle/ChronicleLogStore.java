@@ -12,6 +12,7 @@ import io.tidemark.engine.log.chronicle.files.DeletedLogs;
 import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.files.Pace;
+import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.MissingFiles;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.space.PortableSpace;
@@ -29,6 +30,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -57,6 +59,10 @@ public final class ChronicleLogStore implements LogStore {
     private final ExecutorService ahead = thread("log-space");
     private final OpenLogLimit awake;
     private final DeletedLogs deleted;
+    private final Journal journal;
+    /** The logs that were closed without an fsync. They need their entries in the journal until they are reopened or deleted. */
+    private final Set<LogIdentity> unsettled = ConcurrentHashMap.newKeySet();
+
     private @Nullable Scrubber scrubber;
     private volatile BiConsumer<StoredLog, String> damageListener = (log, detail) -> {};
     private final ConcurrentHashMap<LogIdentity, Opening> open = new ConcurrentHashMap<>();
@@ -82,6 +88,37 @@ public final class ChronicleLogStore implements LogStore {
         SpaceReserve reserve = new SpaceReserve(directory, space, volume);
         this.parts = new StoreParts(new SpareSpace(space, reserve), reserve, volume, background, ahead, clockMs, folds);
         this.deleted = new DeletedLogs(directory, background);
+        try {
+            // A replay may need the space.
+            reserve.releaseIfFull();
+            findLogs();
+            this.journal = Journal.open(directory, places, volume.journalLimitBytes(), new JournaledLogs());
+        } catch (IOException | RuntimeException failed) {
+            lock.close();
+            throw failed;
+        }
+    }
+
+    private final class JournaledLogs implements Journal.Logs {
+        @Override
+        public boolean settle(LogIdentity identity) {
+            Opening opening = open.get(identity);
+            if (opening == null) {
+                return !unsettled.contains(identity);
+            }
+            ChronicleLog log = opening.log;
+            try {
+                return log != null && log.settle();
+            } catch (IOException failed) {
+                // The log's owner learns of a failure from the log itself.
+                return false;
+            }
+        }
+
+        @Override
+        public boolean mayGrow() {
+            return !parts.volume().isNearlyFull();
+        }
     }
 
     private static ExecutorService thread(String name) {
@@ -137,12 +174,10 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     private static ChronicleLogStore start(ChronicleLogStore store) throws IOException {
-        store.parts.reserve().releaseIfFull();
         store.parts.reserve().restore();
         if (store.parts.space().reservesBlocks()) {
             store.parts.volume().holdQuotaHeadroom(store.directory, store.parts.space());
         }
-        store.findLogs();
         store.purgeDeleted();
         return store;
     }
@@ -188,7 +223,8 @@ public final class ChronicleLogStore implements LogStore {
             recovery.state().rest();
             recovery.state()
                     .onDamage(detail -> damageListener.accept(new StoredLog(topic, topicId, partition), detail));
-            ChronicleLog log = new ChronicleLog(place, config, recovery, awake, () -> open.remove(identity));
+            ChronicleLog log =
+                    new ChronicleLog(place, config, recovery, awake, journal, () -> onClosed(identity, opening));
             opening.log = log;
             recovery.reportKeptCorruption();
             Recovery.Outcome outcome = recovery.outcome();
@@ -200,10 +236,20 @@ public final class ChronicleLogStore implements LogStore {
         }
     }
 
+    private void onClosed(LogIdentity identity, Opening opening) {
+        ChronicleLog log = opening.log;
+        if (log != null && log.isClosedCleanly) {
+            unsettled.remove(identity);
+        } else {
+            unsettled.add(identity);
+        }
+        open.remove(identity);
+    }
+
     /** @throws DiskFullException if there is no space for the log's files; opening it can be retried */
     private Recovery recover(LogPlace place, boolean keeps) throws IOException {
         try {
-            return Recovery.run(place, keeps);
+            return Recovery.run(place, journal, keeps);
         } catch (DiskFullException | DamagedLogException known) {
             throw known;
         } catch (IOException failed) {
@@ -318,6 +364,7 @@ public final class ChronicleLogStore implements LogStore {
             throw new IOException(
                     "the log of partition " + identity.partition() + " of " + identity.topicId() + " is open");
         }
+        unsettled.remove(identity);
         Path known = places.remove(identity);
         if (known != null) {
             return Files.notExists(known) ? null : known;
@@ -388,7 +435,7 @@ public final class ChronicleLogStore implements LogStore {
         try {
             parts.reserve().releaseIfFull();
         } finally {
-            stop();
+            stop(false);
         }
         if (failure != null) {
             throw failure;
@@ -401,13 +448,14 @@ public final class ChronicleLogStore implements LogStore {
         for (ChronicleLog log : openLogs()) {
             log.release();
         }
-        stop();
+        stop(true);
     }
 
-    private void stop() throws IOException {
+    private void stop(boolean abandons) throws IOException {
         background.shutdown();
         ahead.shutdown();
         try {
+            journal.close(abandons);
             if (!ahead.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)
                     || !background.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
                 LOGGER.warn("Timed out waiting for the background tasks of {} to stop", directory);

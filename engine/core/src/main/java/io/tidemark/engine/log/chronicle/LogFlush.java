@@ -13,9 +13,11 @@ final class LogFlush {
     private static final long MARK_FORCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LogState state;
+    private final LogJournal journal;
     private volatile long markForcedNanos = System.nanoTime();
 
-    LogFlush(LogState state) {
+    LogFlush(LogState state, LogJournal journal) {
+        this.journal = journal;
         this.state = state;
     }
 
@@ -29,6 +31,7 @@ final class LogFlush {
                 segment.force();
             }
             state.flushed(view, endOffset);
+            journal.afterFsync(view);
             forceMarkNowAndThen();
         } catch (ClosedByInterruptException e) {
             InterruptedIOException interrupted = new InterruptedIOException("interrupted during fsync");

@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.EpochList;
+import io.tidemark.engine.log.chronicle.files.JournalTicket;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.SegmentFile;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogScan {
     private static final long NOT_KNOWN = -1;
-    private static final LogMark FIRST_MARK = new LogMark(-1, 0, 0, 0, BootId.UNKNOWN, false, false, false, false);
+    private static final LogMark FIRST_MARK =
+            new LogMark(-1, 0, 0, 0, BootId.UNKNOWN, false, false, false, false, JournalTicket.NONE);
 
     private final SegmentFiles files;
     private final LogIdentity identity;
@@ -216,7 +218,7 @@ final class LogScan {
                 : promisedOffset;
     }
 
-    private static boolean isSameLife(LogMark mark) {
+    static boolean isSameLife(LogMark mark) {
         return mark.bootId() != BootId.UNKNOWN && mark.bootId() == BootId.current();
     }
 

@@ -7,6 +7,7 @@ import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.Shortage;
+import io.tidemark.engine.log.chronicle.files.JournalTicket;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.MarkFile;
 import io.tidemark.engine.log.chronicle.files.SegmentGoneException;
@@ -38,7 +39,12 @@ final class LogState {
     private final long bootId = BootId.current();
     private volatile LogView view;
     private final ReentrantLock structure = new ReentrantLock();
+    /** What the segments themselves have on disk, which is all that the mark may promise. */
+    private volatile long fsyncedEndOffset;
+    /** The same with the journal. */
     private volatile long flushedEndOffset;
+
+    private JournalTicket ticket;
     private volatile long cleanedEndOffset;
     private volatile long cleaningEndOffset;
     private volatile @Nullable Throwable failure;
@@ -60,7 +66,10 @@ final class LogState {
         this.newLog = newLog;
         this.epochs = scanned.epochs();
         this.view = scanned.view();
+        this.fsyncedEndOffset = scanned.flushedEndOffset();
         this.flushedEndOffset = scanned.flushedEndOffset();
+        LogMark found = markFile.newest();
+        this.ticket = found == null ? JournalTicket.NONE : found.ticket();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
         this.cleaningEndOffset = scanned.cleaningEndOffset();
         this.damaged = scanned.damaged() || scanned.hasCorruptRanges();
@@ -215,6 +224,7 @@ final class LogState {
     /** Installs a truncated view and lowers the flushed and compacted offsets to its end. */
     synchronized void cut(LogView next) {
         view = next;
+        fsyncedEndOffset = Math.min(fsyncedEndOffset, next.logEndOffset());
         flushedEndOffset = Math.min(flushedEndOffset, next.logEndOffset());
         cleanedEndOffset = Math.min(cleanedEndOffset, next.logEndOffset());
         cleaningEndOffset = Math.min(cleaningEndOffset, next.logEndOffset());
@@ -268,11 +278,35 @@ final class LogState {
 
     /** Records an fsync up to {@code endOffset}, unless the log was truncated meanwhile. */
     synchronized void flushed(LogView forced, long endOffset) throws IOException {
-        if (forced.cuts() == view.cuts() && endOffset > flushedEndOffset) {
+        if (forced.cuts() == view.cuts() && endOffset > fsyncedEndOffset) {
             markFile.reopen();
-            flushedEndOffset = endOffset;
+            fsyncedEndOffset = endOffset;
+            journaled(forced, endOffset);
             writeMark(view, 0, false);
         }
+    }
+
+    /** The same for bytes that are on disk in the journal. */
+    synchronized void journaled(LogView copied, long endOffset) {
+        if (copied.cuts() == view.cuts()) {
+            flushedEndOffset = Math.max(flushedEndOffset, endOffset);
+        }
+    }
+
+    /** Stores a ticket in both slots of the mark, and fsyncs them. The slot that remains after the other decays needs it too. */
+    void takeTicket(JournalTicket taken) throws IOException {
+        for (int slot = 0; slot < 2; slot++) {
+            synchronized (this) {
+                ticket = taken;
+                mark(false);
+            }
+            forceMark();
+        }
+    }
+
+    /** From the next mark on, the log does not depend on a journal. */
+    synchronized void dropTicket() {
+        ticket = JournalTicket.NONE;
     }
 
     synchronized void mark(boolean clean) throws IOException {
@@ -308,14 +342,15 @@ final class LogState {
         SegmentSpan last = marked.last();
         markFile.write(new LogMark(
                 last == null ? -1 : last.segment().number(),
-                flushedEndOffset,
+                fsyncedEndOffset,
                 marked.logStartOffset(),
                 endPosition,
                 bootId,
                 clean,
                 rollNext,
                 damaged,
-                false));
+                false,
+                clean ? JournalTicket.NONE : ticket));
     }
 
     void requireNoFailure() throws LogFailedException {

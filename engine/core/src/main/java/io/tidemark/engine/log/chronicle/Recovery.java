@@ -6,6 +6,7 @@ import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.chronicle.files.DeletedLogs;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.MarkFile;
+import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.LogView;
 import io.tidemark.engine.log.chronicle.segment.Segment;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
@@ -46,7 +47,7 @@ record Recovery(
      *
      * @param keeps whether the log keeps corrupt records that have intact ones behind them, instead of ending at the first
      */
-    static Recovery run(LogPlace place, boolean keeps) throws IOException {
+    static Recovery run(LogPlace place, Journal journal, boolean keeps) throws IOException {
         Path directory = place.files().directory();
         boolean isNew = Files.notExists(directory);
         if (isNew) {
@@ -57,7 +58,7 @@ record Recovery(
         NewLog newLog = defers ? NewLog.begin(place.files()) : NewLog.find(place.files());
         MarkFile markFile = MarkFile.open(place.files().mark());
         try {
-            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog, keeps);
+            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog, journal, keeps);
         } catch (IOException | RuntimeException e) {
             markFile.close();
             throw e;
@@ -75,12 +76,18 @@ record Recovery(
                 state, empty.lastNumber(), manifest.entries(), List.of(), new Outcome(true, false, false, ""));
     }
 
-    private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog, boolean keeps) throws IOException {
+    private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog, Journal journal, boolean keeps)
+            throws IOException {
         SegmentFiles files = place.files();
         LogMark mark = markFile.newest();
         Manifest manifest = Manifest.load(files.manifest(), place.identity());
         files.setForeignAside();
+        // Within one boot, the segments have everything that the journal had.
+        boolean lacksJournal = mark != null && !LogScan.isSameLife(mark) && journal.hasLost(mark.ticket());
         ScannedLog scanned = scan(place, manifest, mark, newLog, keeps);
+        if (lacksJournal) {
+            scanned = scanned.lacking("the journal with its last records is missing or corrupt");
+        }
         if (scanned.damaged()) {
             // Readers from before the repair may have pinned intact batches behind the corrupt one.
             scanned.view().spans().forEach(span -> span.segment().keepTail());
@@ -88,6 +95,9 @@ record Recovery(
         boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
         boolean clean = hadNothing || scanned.asClosed();
         LogState state = new LogState(place, markFile, newLog, scanned);
+        if (lacksJournal) {
+            state.dropTicket();
+        }
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
         boolean hasFailed = mark != null && mark.failed();
         if (hasFailed) {

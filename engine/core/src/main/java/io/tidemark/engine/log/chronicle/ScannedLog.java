@@ -8,6 +8,7 @@ import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The result of a recovery scan.
@@ -51,6 +52,24 @@ record ScannedLog(
                 false,
                 List.of(),
                 new Leftovers(List.of(), List.of(), List.of(), List.of()));
+    }
+
+    /** The same log, which may have lost its last records for a reason that its files do not show. */
+    ScannedLog lacking(String fault) {
+        List<String> all = Stream.concat(faults.stream(), Stream.of(fault)).toList();
+        return new ScannedLog(
+                view,
+                epochs,
+                lastNumber,
+                flushedEndOffset,
+                cleanedEndOffset,
+                cleaningEndOffset,
+                false,
+                false,
+                true,
+                true,
+                all,
+                leftovers);
     }
 
     /** Whether the log continues behind corrupt records. */

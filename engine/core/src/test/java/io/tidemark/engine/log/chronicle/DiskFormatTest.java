@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.files.Envelope;
+import io.tidemark.engine.log.chronicle.files.JournalTicket;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.TailMarker;
@@ -34,7 +35,8 @@ class DiskFormatTest {
         ByteBuffer restart = new TailMarker(99, -1, true).toBody();
         lines.add("restart " + hex(envelope.seal(Envelope.TRUNCATE, 99, -1, 5002, restart)) + " " + hex(restart));
         lines.add("epoch " + hex(envelope.seal(Envelope.EPOCH, 17, 5, 5003, ByteBuffer.allocate(0))));
-        lines.add("mark " + hex(new LogMark(3, 100, 20, 4096, 77, true, false, false, false).encode(9)));
+        lines.add("mark "
+                + hex(new LogMark(3, 100, 20, 4096, 77, true, false, false, false, JournalTicket.NONE).encode(9)));
         lines.add("manifest " + manifest(0));
         lines.add("cleaned-manifest " + manifest(1));
         String found = lines.toString();

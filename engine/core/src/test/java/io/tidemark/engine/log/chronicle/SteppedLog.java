@@ -4,6 +4,8 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.chronicle.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.space.PortableSpace;
 import io.tidemark.engine.log.chronicle.space.SpaceReserve;
@@ -12,6 +14,7 @@ import io.tidemark.engine.log.chronicle.space.Volume;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Queue;
 
 /** A log without threads, so that its file operations happen in a repeatable order. */
@@ -30,9 +33,20 @@ final class SteppedLog {
         StoreParts parts =
                 new StoreParts(space, reserve, volume, background::add, Runnable::run, () -> 1000, BatchCount::new);
         LogPlace place = new LogPlace(LogFiles.IDENTITY, "orders", new SegmentFiles(root.resolve(NAME)), parts);
-        Recovery recovery = Recovery.run(place, false);
+        Journal journal = Journal.open(Path.of(root.toString()), Map.of(), 0, new Journal.Logs() {
+            @Override
+            public boolean settle(LogIdentity log) {
+                return true;
+            }
+
+            @Override
+            public boolean mayGrow() {
+                return false;
+            }
+        });
+        Recovery recovery = Recovery.run(place, journal, false);
         outcome = recovery.outcome();
-        log = new ChronicleLog(place, CONFIG, recovery, new OpenLogLimit(8), () -> {});
+        log = new ChronicleLog(place, CONFIG, recovery, new OpenLogLimit(8), journal, () -> {});
     }
 
     void keepHouse() {

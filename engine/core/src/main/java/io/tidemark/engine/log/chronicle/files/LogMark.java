@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param rollNext whether the next append must begin a segment with a truncation marker
  * @param damaged whether corruption was found and nothing was changed since
  * @param failed whether a write or an fsync has failed since the log was opened
+ * @param ticket which entries of which journal extend the log
  */
 public record LogMark(
         int segmentNumber,
@@ -27,7 +28,8 @@ public record LogMark(
         boolean clean,
         boolean rollNext,
         boolean damaged,
-        boolean failed) {
+        boolean failed,
+        JournalTicket ticket) {
     static final int BYTES = 80;
 
     private static final int MAGIC = 0x544d4b31;
@@ -39,7 +41,31 @@ public record LogMark(
 
     LogMark afterFailure() {
         return new LogMark(
-                segmentNumber, flushedEndOffset, logStartOffset, endPosition, bootId, false, rollNext, damaged, true);
+                segmentNumber,
+                flushedEndOffset,
+                logStartOffset,
+                endPosition,
+                bootId,
+                false,
+                rollNext,
+                damaged,
+                true,
+                ticket);
+    }
+
+    /** The same mark for a log that reaches further. */
+    public LogMark flushedTo(long endOffset) {
+        return new LogMark(
+                segmentNumber,
+                endOffset,
+                logStartOffset,
+                endPosition,
+                bootId,
+                clean,
+                rollNext,
+                damaged,
+                failed,
+                ticket);
     }
 
     public ByteBuffer encode(long sequence) {
@@ -49,7 +75,9 @@ public record LogMark(
         bytes.putLong(flushedEndOffset)
                 .putLong(logStartOffset)
                 .putLong(endPosition)
-                .putLong(bootId);
+                .putLong(bootId)
+                .putLong(ticket.journalId())
+                .putLong(ticket.number());
         return bytes.putInt(CRC_AT, checksum(bytes)).clear();
     }
 
@@ -76,7 +104,8 @@ public record LogMark(
                 (flags & CLEAN) != 0,
                 (flags & ROLL_NEXT) != 0,
                 (flags & DAMAGED) != 0,
-                (flags & FAILED) != 0);
+                (flags & FAILED) != 0,
+                new JournalTicket(fields.getLong(), fields.getLong()));
     }
 
     private static int checksum(ByteBuffer bytes) {

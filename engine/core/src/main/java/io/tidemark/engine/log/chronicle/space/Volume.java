@@ -150,6 +150,11 @@ public final class Volume {
         return DiskHeadroom.bytes(totalBytes);
     }
 
+    /** The journal may take as much as a segment. */
+    public long journalLimitBytes() {
+        return DiskHeadroom.segmentLimitBytes(totalBytes);
+    }
+
     /** Whether records are refused or soon will be. Also notices a volume that was resized. */
     public boolean isNearlyFull() {
         readTotal();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MarkFileTest {
     private static LogMark mark(long flushedEndOffset) {
-        return new LogMark(0, flushedEndOffset, 0, 0, 1, false, false, false, false);
+        return new LogMark(0, flushedEndOffset, 0, 0, 1, false, false, false, false, JournalTicket.NONE);
     }
 
     @Test

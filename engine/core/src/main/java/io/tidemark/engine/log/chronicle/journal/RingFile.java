@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle.journal;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
+/** The journal's file: two copies of the header, and a ring of frames. One thread at a time. */
+final class RingFile implements Closeable {
+    private static final int RING_START = 2 * Frames.BLOCK_BYTES;
+
+    private final FileChannel channel;
+    private final ByteBuffer block = aligned(Frames.BLOCK_BYTES);
+    private long ringBytes;
+
+    /** Creates the file if it is missing. */
+    RingFile(Path path) throws IOException {
+        channel = open(path);
+        ringBytes = Math.max(0, channel.size() - RING_START) & -Frames.MAX_BYTES;
+    }
+
+    private static FileChannel open(Path path) throws IOException {
+        return FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    }
+
+    static ByteBuffer aligned(int bytes) {
+        return ByteBuffer.allocateDirect(bytes + Frames.BLOCK_BYTES)
+                .alignedSlice(Frames.BLOCK_BYTES)
+                .slice(0, bytes);
+    }
+
+    /** Null if neither copy is intact. */
+    @Nullable
+    JournalHeader readHeader() throws IOException {
+        for (int at = 0; at < RING_START; at += Frames.BLOCK_BYTES) {
+            readAt(block.clear(), at);
+            JournalHeader header = JournalHeader.of(block);
+            if (header != null) {
+                return header;
+            }
+        }
+        return null;
+    }
+
+    /** Fsyncs one copy before it touches the other. */
+    void writeHeader(JournalHeader header) throws IOException {
+        header.putTo(block.clear());
+        for (int at = 0; at < RING_START; at += Frames.BLOCK_BYTES) {
+            writeAt(block.clear(), at);
+            channel.force(false);
+        }
+    }
+
+    /** How much of the ring the file has. */
+    long ringBytes() {
+        return ringBytes;
+    }
+
+    /** Writes the next blocks once, because an fsync of blocks that are overwritten changes no metadata. */
+    void grow(ByteBuffer scratch) throws IOException {
+        scratch.clear();
+        while (scratch.hasRemaining()) {
+            scratch.putLong(0);
+        }
+        writeAt(scratch.flip(), RING_START + ringBytes);
+        channel.force(false);
+        ringBytes += scratch.limit();
+    }
+
+    /** Gives back the ring's blocks. */
+    void shrink() throws IOException {
+        channel.truncate(RING_START);
+        ringBytes = 0;
+    }
+
+    /** Writes and fsyncs a frame, which may wrap around the ring's end. */
+    void write(ByteBuffer frame, long position, long capacity) throws IOException {
+        int first = (int) Math.min(frame.limit(), capacity - position % capacity);
+        writeAt(frame.slice(0, first), RING_START + position % capacity);
+        writeAt(frame.slice(first, frame.limit() - first), RING_START);
+        channel.force(false);
+    }
+
+    /** Fills a buffer up to its limit. What the file lacks is read as zeros. */
+    void read(ByteBuffer into, long position, long capacity) throws IOException {
+        int first = (int) Math.min(into.limit(), capacity - position % capacity);
+        readAt(into.slice(0, first), RING_START + position % capacity);
+        readAt(into.slice(first, into.limit() - first), RING_START);
+    }
+
+    private void writeAt(ByteBuffer bytes, long at) throws IOException {
+        while (bytes.hasRemaining()) {
+            channel.write(bytes, at + bytes.position());
+        }
+    }
+
+    private void readAt(ByteBuffer into, long at) throws IOException {
+        while (into.hasRemaining() && at + into.position() < channel.size()) {
+            channel.read(into, at + into.position());
+        }
+        while (into.hasRemaining()) {
+            into.put((byte) 0);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}
