@@ -8,6 +8,9 @@ package io.tidemark.engine.memory;
  * @param heapBytes the value of {@code -Xmx}
  */
 public record ThreadCounts(int processors, long heapBytes) {
+    /** Threads that fsync segments. They only wait, and a disk serves many of their requests at once. */
+    public static final int FSYNCS = 16;
+
     private static final long HEAP_PER_SHARD = 512L << 20;
     private static final long HEAP_PER_NETWORK_THREAD = 256L << 20;
     private static final int SHARDS_MAX = 32;
@@ -39,7 +42,7 @@ public record ThreadCounts(int processors, long heapBytes) {
         return (int) Math.max(2, Math.min(Math.min(processors, LOG_THREADS_MAX), heapBytes / HEAP_PER_LOG_THREAD));
     }
 
-    /** The size of the fsync pool and of the decoding pool. Configuring more shards than the default does not raise it. */
+    /** The size of the decoding pool. Configuring more shards than the default does not raise it. */
     public int workers(int configuredShards) {
         return Math.max(2, Math.min(configuredShards, shards()));
     }

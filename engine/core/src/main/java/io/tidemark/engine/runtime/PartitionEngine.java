@@ -91,7 +91,7 @@ public final class PartitionEngine {
                 topics,
                 parts,
                 HintFile.at(dataDirectory.resolve("high-watermarks")),
-                EngineThreads.own(helpers, ThreadCounts.ofJvm().workers(settings.shardCount())));
+                EngineThreads.own(helpers, ThreadCounts.FSYNCS));
         losses = new LostRecords(dataDirectory, brokerId);
     }
 
