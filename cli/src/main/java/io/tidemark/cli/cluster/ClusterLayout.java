@@ -196,4 +196,9 @@ public record ClusterLayout(
         return "# Written by `tidemark cluster start`. Changes take effect when the node restarts.\n"
                 + PropertiesText.of(settings);
     }
+
+    /** A node's directory has its settings and its log. */
+    void closeToOthers() {
+        nodes.forEach(node -> PrivatePaths.restrict(node.directory()));
+    }
 }

@@ -139,6 +139,7 @@ public final class LocalCluster {
         if (closed) {
             throw CommandException.failed("interrupted");
         }
+        layout.closeToOthers();
         children.put(node.nodeId(), NodeProcess.start(node, commandLine));
         return true;
     }

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ public final class CleanupPlan {
      */
     public boolean allowsConfigs(ConsentOptions consent, String topic, Map<String, String> set, List<String> remove) {
         Map<String, String> valid = validRules(set);
+        planShortGrace(set);
         List<String> removed =
                 remove.stream().filter(CleanupRules.CONFIGS::contains).toList();
         if (!consent.isConfirmed() && !(valid.isEmpty() && removed.isEmpty())) {
@@ -73,6 +75,7 @@ public final class CleanupPlan {
     /** As {@link #allowsConfigs}, for a new topic. */
     boolean allowsCreation(ConsentOptions consent, String topic, Map<String, String> configs) {
         planShortRetention(CleanupRules.of(Map.of()), CleanupRules.of(validRules(configs)));
+        planShortGrace(configs);
         return decide(consent, "create topic " + topic);
     }
 
@@ -131,6 +134,20 @@ public final class CleanupPlan {
                         rules(defaults, Map.of(), topic.getConfigsMap()),
                         rules(defaults, set, topic.getConfigsMap())))
                 .toList());
+    }
+
+    /** Nobody writes 0 by forgetting a unit. */
+    private void planShortGrace(Map<String, String> set) {
+        String name = TopicConfigs.DELETE_GRACE_MS.name();
+        String given = set.get(name);
+        if (given != null && TopicConfigs.problems(Map.of(name, given)).isEmpty()) {
+            long graceMs = Long.parseLong(Objects.requireNonNull(
+                    TopicConfigs.canonical(Map.of(name, given)).get(name)));
+            if (graceMs > 0 && graceMs < SOON_MS) {
+                steps.add("keep a deleted topic for only " + duration(graceMs) + " (" + name
+                        + " takes a unit, such as 7d)");
+            }
+        }
     }
 
     private void planShortRetention(CleanupRules before, CleanupRules after) {

@@ -53,6 +53,17 @@ class ClusterLayoutTest {
     }
 
     @Test
+    void aStartClosesANodesDirectoryThatIsOpenToOthers() throws IOException {
+        LocalNode node = create().node(1);
+        Files.setPosixFilePermissions(node.directory(), PosixFilePermissions.fromString("rwxr-xr-x"));
+
+        ClusterLayout.read(directory).closeToOthers();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(node.directory())))
+                .isEqualTo("rwx------");
+    }
+
+    @Test
     void otherUsersCannotEnterANodesDirectory() throws IOException {
         assertThat(PosixFilePermissions.toString(
                         Files.getPosixFilePermissions(create().node(1).directory())))

@@ -202,6 +202,16 @@ class TopicDefaultsTest {
     }
 
     @Test
+    void aGracePeriodOfSecondsNeedsConsentButNoneAtAllDoesNot() {
+        run(0, "topic create fleeting --config delete.grace.ms=0");
+        for (String command : List.of("topic create other --config", "topic alter fleeting --set", "config set")) {
+            assertThat(run(2, command + " delete.grace.ms=7").err()).contains("0.007s", "a unit, such as 7d", "--yes");
+        }
+        run(0, "topic alter fleeting --set delete.grace.ms=7d");
+        run(0, "topic delete fleeting --purge");
+    }
+
+    @Test
     void compactingAHeldTopicNeedsConsentBecauseItsReleaseDoesNot() {
         createOld("paused");
         run(0, "topic hold paused");
