@@ -4,19 +4,22 @@ package io.tidemark.backup.store;
 import io.tidemark.backup.store.StoreException.Kind;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /** A store on the heap, for tests. Closing it keeps its objects. */
 public final class MemoryStore implements ObjectStore {
+    private final String location = "memory:" + UUID.randomUUID();
+
     private record Stored(ByteBuffer content, long modifiedMs) {}
 
     private final ConcurrentNavigableMap<String, Stored> objects = new ConcurrentSkipListMap<>();
 
     @Override
     public String location() {
-        return "memory";
+        return location;
     }
 
     @Override
