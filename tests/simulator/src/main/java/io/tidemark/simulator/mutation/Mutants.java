@@ -94,7 +94,7 @@ public final class Mutants {
         add(
                 "lease-not-needed-before-unclean-elections",
                 "lease",
-                engine("internal.replica.Assignments", "mayElectOutsideIsr", no()));
+                engine("replica.Assignments", "mayElectOutsideIsr", no()));
         add("gap-not-filled-by-a-new-leader", "gap", core("PartitionLeader", "begin", calls("fillGap")));
         add("lease-ends-with-a-message", "lease", engine("PartitionHost", "accept", calls("queueLeaseChange")));
         add("r60-end-told-beside-a-predecessor", "R60", core("Leadership", "isPredecessorSilent", yes()));
@@ -196,8 +196,8 @@ public final class Mutants {
         add(
                 "g45-deletes-what-is-assigned",
                 "G45",
-                engine("internal.replica.RemovedReplicas", "mayDelete", yes()),
-                engine("internal.replica.RemovedReplicas", "forget", nothing()),
+                engine("replica.RemovedReplicas", "mayDelete", yes()),
+                engine("replica.RemovedReplicas", "forget", nothing()),
                 engine("RemovedLogs", "delete", calls("containsKey", false)));
         add(
                 "g38-clean-whatever-was-closed",

@@ -31,7 +31,7 @@ public final class RetractionMutants {
                 mutant(
                         "applies-to-uploads",
                         site(RUNTIME + "LocalCopy", "of", new Change.CallsFirst(UPLOADS, "noteHost")),
-                        site(RUNTIME + "internal.read.ReaderCut", "of", new Change.CallsFirst(UPLOADS, "noteImage")),
+                        site(RUNTIME + "read.ReaderCut", "of", new Change.CallsFirst(UPLOADS, "noteImage")),
                         site(RUNTIME + "TierSource", "addBlock", new Change.CallsInstead("readVerified", UPLOADS))));
     }
 

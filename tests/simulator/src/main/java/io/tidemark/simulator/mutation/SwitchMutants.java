@@ -6,7 +6,7 @@ import java.util.List;
 /** A fault in each step of a switch. The simulated switches must detect every one. */
 public final class SwitchMutants {
     static final String GUARD = "switches";
-    private static final String MACHINE = "internal.switches.";
+    private static final String MACHINE = "switches.";
     private static final Change NOTHING = new Change.Returns(Change.EMPTY_LIST);
 
     private SwitchMutants() {}
