@@ -32,14 +32,14 @@ class ExpiredTakeoverTest {
             }
             east.run(0, "group reset slow --topic lagging --to earliest --yes");
             east.run(0, "topic trim lagging --before 2 --yes");
-            east.run(0, "topic alter full --set retention.bytes=650000");
-            east.run(0, "topic alter lagging --set retention.bytes=650000");
-            east.run(0, "topic alter trimmed --set retention.bytes=1000000");
-            east.run(0, "topic alter lowered --set retention.bytes=1000000");
+            east.run(0, "topic alter full --set retention.bytes=650000 --yes");
+            east.run(0, "topic alter lagging --set retention.bytes=650000 --yes");
+            east.run(0, "topic alter trimmed --set retention.bytes=1000000 --yes");
+            east.run(0, "topic alter lowered --set retention.bytes=1000000 --yes");
             east.run(0, "backup run --repo " + directory.resolve("backup"));
             List<String> trimmed = east.read("trimmed");
             east.run(0, "topic trim trimmed --before 20 --yes");
-            east.run(0, "topic alter lowered --set retention.bytes=650000");
+            east.run(0, "topic alter lowered --set retention.bytes=650000 --yes");
             for (String topic : List.of("full", "lagging", "trimmed", "lowered")) {
                 Path first = topic.equals("trimmed")
                         ? null

@@ -135,7 +135,7 @@ class OffsetGapCrossingsTest {
     private void retentionAndCompactionCross(Site site) {
         site.write("app-changelog", "old", 10);
         site.write("app-changelog", "again", 8);
-        site.run(0, "topic alter sized --set retention.bytes=65536");
+        site.run(0, "topic alter sized --set retention.bytes=65536 --yes");
         site.write("sized", "new", 20);
 
         Site.eventually(() -> assertThat(site.read("sized"))

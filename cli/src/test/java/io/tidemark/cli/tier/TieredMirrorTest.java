@@ -44,7 +44,7 @@ class TieredMirrorTest {
             }
             assertThat(west.read("orders")).hasSize(37);
 
-            east.run(0, "topic alter users --set cleanup.policy=compact --set max.message.bytes=777777");
+            east.run(0, "topic alter users --set cleanup.policy=compact --set max.message.bytes=777777 --yes");
             String advice = "mirror resync dr --topic users --yes";
             Site.eventually(
                     () -> assertThat(west.run("mirror describe dr").out()).contains(advice));

@@ -12,7 +12,6 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
-import org.bouncycastle.openssl.EncryptionException;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
@@ -55,15 +54,18 @@ final class KeyFormats {
                             .getEncoded();
                 }
                 if (key instanceof PEMEncryptedKeyPair encrypted) {
+                    if (!encrypted.getDekAlgName().matches("(AES|DES)-.*")) {
+                        throw new NoSuchAlgorithmException(encrypted.getDekAlgName());
+                    }
                     // OpenSSL hashes the password's UTF-8 bytes, and this decryptor takes one byte from each character.
                     String bytes = new String(password.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
                     key = encrypted.decryptKeyPair(new BcPEMDecryptorProvider(bytes.toCharArray()));
                 }
                 return ((PEMKeyPair) key).getPrivateKeyInfo().getEncoded();
-            } catch (PKCSException | EncryptionException e) {
-                boolean isUnsupported = e.getCause() instanceof OperatorCreationException
-                        || String.valueOf(e.getMessage()).startsWith("unknown encryption");
-                throw isUnsupported ? new NoSuchAlgorithmException(e) : new GeneralSecurityException(e);
+            } catch (PKCSException e) {
+                throw e.getCause() instanceof OperatorCreationException
+                        ? new NoSuchAlgorithmException(e)
+                        : new GeneralSecurityException(e);
             }
         }
     }

@@ -29,7 +29,7 @@ class CheckScriptTest {
             """;
 
     private static final String RUN = """
-            cp ../build/check "$0/check"; cd "$0"
+            cp ../../build/check "$0/check"; cd "$0"
             mkdir -p build one/src/test/java/a; mv check build; chmod +x mvn; touch one/src/test/java/a/OneTest.java
             git init -q; git add .; git -c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -qmx
             CHECK_BASE=HEAD PATH=$PWD:$PATH build/check one "$1" >/dev/null 2>&1 && echo 0 || echo $?

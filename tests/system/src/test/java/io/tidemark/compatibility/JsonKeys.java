@@ -25,9 +25,10 @@ final class JsonKeys {
     /** Every name that the build could print. */
     static Surface declared(Path checkout) throws IOException, ClassNotFoundException {
         Surface surface = mapKeys(checkout);
-        for (String module : List.of("cli", "engine")) {
+        for (String module : List.of("cli", "libraries/repair", "engine/core", "engine/broker")) {
             Set<Type> seen = new HashSet<>();
-            JavaApi.classes(checkout, module).forEach(type -> addComponents(type, seen, surface.of(module)));
+            String printer = module.startsWith("engine/") ? "engine" : "cli";
+            JavaApi.classes(checkout, module).forEach(type -> addComponents(type, seen, surface.of(printer)));
         }
         return surface;
     }
