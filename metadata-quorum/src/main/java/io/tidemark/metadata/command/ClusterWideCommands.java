@@ -29,6 +29,15 @@ final class ClusterWideCommands {
                             ClusterWideCommands::write,
                             entry -> read(entry.getUpgradeFeatures())),
                     new CommandType<>(
+                            MigrateCluster.class,
+                            Caller.CONTROLLER,
+                            FeatureLevel.FIRST,
+                            CommandCase.MIGRATE_CLUSTER,
+                            (command, entry) -> entry.setMigrateCluster(
+                                    UpgradeFeatures.newBuilder().setLevel(command.level())),
+                            entry ->
+                                    new MigrateCluster(entry.getMigrateCluster().getLevel())),
+                    new CommandType<>(
                             ClusterCommand.AllocateProducerIds.class,
                             Caller.BROKER,
                             FeatureLevel.FIRST,

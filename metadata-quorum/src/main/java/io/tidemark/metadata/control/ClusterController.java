@@ -33,6 +33,7 @@ import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.DrillCommands.ChangeDrill;
+import io.tidemark.metadata.command.MigrateCluster;
 import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
@@ -85,6 +86,7 @@ public final class ClusterController {
             on(ChangeDrill.class, DrillRules::decide),
             on(SetListeners.class, ListenerRegistration::decide),
             on(UpgradeFeatures.class, FeatureUpgrade::decide),
+            on(MigrateCluster.class, Migration::decide),
             on(AlterPartitions.class, IsrRules::decide),
             on(ElectLeaders.class, RequestedElections::decide),
             on(AlterConfigs.class, ConfigDecider::decide),

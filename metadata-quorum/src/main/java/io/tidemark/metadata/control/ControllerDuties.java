@@ -13,6 +13,7 @@ import io.tidemark.metadata.command.ClusterCommand.ReportRecoveredLogs;
 import io.tidemark.metadata.command.ClusterCommand.UnfenceBroker;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -87,6 +88,10 @@ public final class ControllerDuties {
         BrokerImage broker = image.brokers().get(life.brokerId());
         if (broker == null) {
             return refusal(ErrorCode.ERROR_CODE_BROKER_NOT_REGISTERED);
+        }
+        // The migration ends the registrations of the older release's processes.
+        if (broker.supportedLevel() < image.featureLevel()) {
+            return refusal(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL);
         }
         if (broker.brokerEpoch() != life.brokerEpoch() || !leases.onHeartbeat(life, nowMs)) {
             return refusal(ErrorCode.ERROR_CODE_STALE_BROKER_EPOCH);
@@ -167,7 +172,9 @@ public final class ControllerDuties {
         if (!elections.isEmpty()) {
             due.add(new ElectRecovered(elections));
         }
-        due.addAll(demotions.due(image, nowMs));
+        if (image.featureLevel() >= FeatureLevel.OLDEST_SERVED) {
+            due.addAll(demotions.due(image, nowMs));
+        }
         addRebalance(due, image, nowMs);
         due.removeIf(command -> !submissions.admit(command, nowMs));
         return due;

@@ -7,7 +7,6 @@ import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -95,9 +94,6 @@ final class DemotionPolicy {
 
     /** The commands to submit now. */
     List<ClusterCommand> due(ClusterImage image, long nowMs) {
-        if (image.featureLevel() < FeatureLevel.METADATA_TABLES) {
-            return List.of();
-        }
         SortedMap<Integer, HealthEvidence.Condition> conditions = evidence.conditions(image, nowMs);
         histories.keySet().retainAll(image.brokers().keySet());
         for (int brokerId : image.brokers().keySet()) {

@@ -24,7 +24,7 @@ final class FeatureUpgrade {
                     "the cluster has feature level " + present + " and cannot be downgraded to " + command.level());
         }
         List<Integer> behind = cluster.before().brokers().values().stream()
-                .filter(broker -> broker.supportedLevel() < command.level())
+                .filter(broker -> command.level() > present && broker.supportedLevel() < command.level())
                 .map(BrokerImage::brokerId)
                 .toList();
         if (!behind.isEmpty()) {
@@ -44,9 +44,13 @@ final class FeatureUpgrade {
                             + ReservedNames.TRANSACTION_TOPIC
                             + "; rename that topic, or delete it without a grace period");
         }
-        cluster.setFeatureLevel(command.level());
-        if (present < FeatureLevel.MOVES_PAST_ABSENT_REPLICAS
-                && command.level() >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS) {
+        return raise(cluster, command.level());
+    }
+
+    static Decision raise(ClusterDraft cluster, int level) {
+        cluster.setFeatureLevel(level);
+        if (cluster.before().featureLevel() < FeatureLevel.MOVES_PAST_ABSENT_REPLICAS
+                && level >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS) {
             Reassignment.completeAllReady(cluster);
         }
         cluster.before().topics().keySet().forEach(topicId -> ConfigDecider.noteSwitch(cluster, topicId));

@@ -49,6 +49,12 @@ final class Fencing {
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
                     "broker " + broker.brokerId() + " is shutting down; restart it to rejoin the cluster");
         }
+        if (broker.supportedLevel() < cluster.featureLevel()) {
+            return cluster.refused(
+                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "broker " + broker.brokerId()
+                            + " registered before the cluster's migration; start it with this release");
+        }
         if (!broker.fenced()) {
             return cluster.done();
         }

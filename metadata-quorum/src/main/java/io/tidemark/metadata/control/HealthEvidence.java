@@ -5,7 +5,6 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -95,7 +94,7 @@ final class HealthEvidence {
                                 own.report.storage(),
                                 nowMs < own.excusedUntilMs ? reached.better(HealthGrade.SLOW) : reached,
                                 outbound,
-                                own.report.diskFull() && image.featureLevel() >= FeatureLevel.FULL_DISK_DEMOTION));
+                                own.report.diskFull()));
             }
         });
         return conditions;

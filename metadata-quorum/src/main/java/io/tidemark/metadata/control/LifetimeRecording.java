@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.MigrateCluster;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -40,7 +41,7 @@ final class LifetimeRecording {
         if (cluster.before().featureLevel() >= FeatureLevel.TOPIC_LIFETIMES) {
             delta.newTopics().forEach(topic -> recording.onChange(topic.topicId(), topic));
             delta.deletedTopics().forEach(id -> recording.onChange(id, null));
-        } else if (command instanceof ClusterCommand.UpgradeFeatures
+        } else if ((command instanceof ClusterCommand.UpgradeFeatures || command instanceof MigrateCluster)
                 && Objects.requireNonNullElse(delta.featureLevel(), 0) >= FeatureLevel.TOPIC_LIFETIMES) {
             recording.putLimits(TopicLifetimes.newBuilder().setUnrecordedUntilMs(cluster.timeMs()));
         }

@@ -6,6 +6,9 @@ package io.tidemark.metadata.image;
  * new cluster starts at the highest level of its software. An existing one keeps its level for a while after its
  * last older node has gone, so that older nodes can return until then. It is never lowered, and a node that does not support it
  * cannot join.
+ *
+ * <p>Nodes serve only from {@link #OLDEST_SERVED}. The levels up to that one are for the quorum, which decides the commands in an old log
+ * by the rules of their time.
  */
 public final class FeatureLevel {
     /** What there was before levels were written down. */
@@ -191,11 +194,18 @@ public final class FeatureLevel {
     /** One cluster can span two sites, with {@code primary.rack}. */
     public static final int TWO_SITES = 12;
 
+    /** The level of release 0.5.0. A node sees no image below it, because the controller first migrates such a cluster. */
+    public static final int OLDEST_SERVED = 12;
+
     /** The safe defaults that need every node: flushed topics, a grace after deletion, and what older nodes cannot read. */
     public static final int SAFE_DEFAULTS = 13;
 
     /** The highest level that this software supports. */
     public static final int LATEST = 13;
+
+    /** The remedy when this release meets running nodes of a cluster below {@link #OLDEST_SERVED}. */
+    public static final String HOW_TO_MIGRATE = "stop all nodes, then start them with this release;"
+            + " for a rolling upgrade, first bring every node to release 0.5.0 and run `tidemark features upgrade`";
 
     private FeatureLevel() {}
 

@@ -30,7 +30,7 @@ final class AutomaticUpgrade {
             poll = null;
             timer.reset();
         }
-        if (image.clusterId().isEmpty()
+        if (image.featureLevel() < FeatureLevel.OLDEST_SERVED
                 || image.featureLevel() >= FeatureLevel.LATEST
                 || (poll != null && !poll.isDone())) {
             return false;

@@ -232,14 +232,10 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         if (term == NONE) {
             return notActive();
         }
-        return voterFeatures.ask(view().voters(), timeoutMs).thenCompose(voters -> {
-            int wanted = level == 0 ? voters.withBrokers(feed.image()) : level;
-            String problem = voters.problem(wanted);
-            return problem == null
-                    ? proposals.propose(new UpgradeFeatures(wanted), term, timeoutMs)
-                    : CompletableFuture.completedFuture(
-                            CommandAnswer.failed(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, problem, -1));
-        });
+        return voterFeatures
+                .ask(view().voters(), timeoutMs)
+                .thenCompose(voters ->
+                        voters.upgrade(feed.image(), level, command -> proposals.propose(command, term, timeoutMs)));
     }
 
     private static CompletionStage<CommandAnswer> notActive() {
@@ -304,10 +300,8 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         grace.onActive();
         proposedMs = nowMs();
         records.onActive(nowMs());
-        LOG.info(
-                "node {} is the active controller in term {}",
-                config.directory().nodeId(),
-                term);
+        int nodeId = config.directory().nodeId();
+        LOG.info("node {} is the active controller in term {}", nodeId, term);
         if (!image.clusterId().isEmpty()
                 && !image.clusterId().equals(config.directory().clusterId())) {
             LOG.error("The metadata log belongs to another cluster: {}", image.clusterId());

@@ -52,7 +52,7 @@ final class FirstCommands {
             return Optional.of(new FormatCluster(clusterId, random.nextLong() >>> 24));
         }
         ControllerTerm last = new ControllerTerms(image).last();
-        if (image.featureLevel() < FeatureLevel.CONTROLLER_TERMS
+        if (image.featureLevel() < FeatureLevel.OLDEST_SERVED
                 || (last != null && last.getId() == term.getId())
                 || nowMs - termDueMs < 0) {
             return Optional.empty();

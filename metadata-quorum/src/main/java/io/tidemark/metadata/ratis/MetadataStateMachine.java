@@ -9,6 +9,7 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.Decision;
+import io.tidemark.metadata.control.Migration;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
@@ -85,6 +86,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
+        boolean neededMigration = Migration.isNeeded(feed.image());
         CommandAnswer answer;
         try {
             answer = apply(entry);
@@ -100,7 +102,21 @@ final class MetadataStateMachine extends BaseStateMachine {
             return CompletableFuture.failedFuture(e);
         }
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        if (neededMigration && feed.image().featureLevel() > FeatureLevel.OLDEST_SERVED) {
+            snapshotMigration();
+        }
         return CompletableFuture.completedFuture(message(answer));
+    }
+
+    /** An older release would skip the migration in the log, but it refuses the level of this snapshot. */
+    private void snapshotMigration() {
+        try {
+            takeSnapshot();
+        } catch (IOException failed) {
+            LOG.warn(
+                    "Failed to take a snapshot after the migration; do not start an older release on this node",
+                    failed);
+        }
     }
 
     private CommandAnswer apply(LogEntryProto entry) {

@@ -56,7 +56,7 @@ public final class QuorumNode implements AutoCloseable {
         this.config = config;
         this.feed = feed;
         this.division = new QuorumDivision();
-        this.discovery = new VoterDiscovery(config, division, this::view);
+        this.discovery = new VoterDiscovery(config, division, this::view, feed::image);
         this.controller = new ControllerLoop(config, division, feed, this::view, discovery);
         this.leaderWatch = new LeaderWatch(division, config.directory().nodeId(), this::raftEndpoints);
         this.pathWatch = new PathWatch(
@@ -179,16 +179,15 @@ public final class QuorumNode implements AutoCloseable {
         Path group = identity.groupDirectory(bootstrap.quorumDirectory());
         division.room().locate(group.resolve("current"));
         DurableReplies replies = new DurableReplies(group);
+        RecipientCheck check =
+                new RecipientCheck(QuorumIdentity.peerId(self()), division.room(), discovery::isOutdated);
         RaftNames.install();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(QuorumIdentity.peerId(self()))
                 .setGroup(identity.group(members))
                 .setStateMachine(new MetadataStateMachine(feed, bootstrap, replies, events))
                 .setOption(option)
-                .setParameters(
-                        tls == null
-                                ? RecipientCheck.forNode(QuorumIdentity.peerId(self()), division.room(), replies)
-                                : RaftTransport.forNode(QuorumIdentity.peerId(self()), division.room(), replies, tls))
+                .setParameters(tls == null ? check.forNode(replies) : RaftTransport.forNode(check, replies, tls))
                 .setProperties(RaftSettings.of(config, bootstrap.quorumDirectory(), isFirstCandidate))
                 .build();
         origin = from;

@@ -8,7 +8,6 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
 import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
@@ -43,7 +42,7 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
     }
 
     /** The parameters of a Raft server with TLS, including the {@link RecipientCheck}. */
-    static Parameters forNode(RaftPeerId self, LogRoom room, DurableReplies replies, NodeTls tls) {
+    static Parameters forNode(RecipientCheck check, DurableReplies replies, NodeTls tls) {
         Parameters parameters = new Parameters();
         if (tls.mode().dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config(tls, SslProvider.OPENSSL));
@@ -51,7 +50,7 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (server, types) -> server.protocolNegotiator(new RaftTransport(tls))
                         .intercept(replies)
-                        .intercept(new RecipientCheck(self, room)));
+                        .intercept(check));
         return parameters;
     }
 

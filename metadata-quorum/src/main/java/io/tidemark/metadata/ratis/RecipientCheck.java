@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import java.util.function.IntPredicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * over another voter's address would acknowledge entries for both and count twice towards a majority. A new disk would
  * vote as the old one, and receive its entries in the middle of a snapshot. With TLS, the check also
  * rejects requests whose sender is not the certificate's node, and Ratis' client and admin services, which no node
- * uses. Finally, it rejects what the {@link LogRoom} does not admit, which the sender retries.
+ * uses. Finally, it rejects a candidate of an outdated release, and what the {@link LogRoom} does not admit, which the sender retries.
  */
 final class RecipientCheck implements ServerInterceptor {
     /** The node id in the peer's certificate; absent on a plaintext connection. */
@@ -32,21 +33,23 @@ final class RecipientCheck implements ServerInterceptor {
 
     private final RaftPeerId self;
     private final LogRoom room;
+    private final IntPredicate isOutdated;
 
-    RecipientCheck(RaftPeerId self, LogRoom room) {
+    RecipientCheck(RaftPeerId self, LogRoom room, IntPredicate isOutdated) {
+        this.isOutdated = isOutdated;
         this.room = room;
         this.self = self;
     }
 
     /** The parameters of a Raft server without TLS, which install the check. */
-    static Parameters forNode(RaftPeerId self, LogRoom room, DurableReplies replies) {
+    Parameters forNode(DurableReplies replies) {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             IdleConnections idle = new IdleConnections();
             return server.protocolNegotiator(idle)
                     .intercept(replies)
                     .intercept(idle)
-                    .intercept(new RecipientCheck(self, room));
+                    .intercept(this);
         });
         return parameters;
     }
@@ -80,6 +83,12 @@ final class RecipientCheck implements ServerInterceptor {
                             Status.PERMISSION_DENIED.withDescription(
                                     "node " + sender + " cannot send requests as another node"),
                             new Metadata());
+                } else if (request instanceof RequestVoteRequestProto vote && isFromOutdatedVoter(vote)) {
+                    rejected = true;
+                    call.close(
+                            Status.UNAVAILABLE.withDescription(
+                                    "the candidate lacks the cluster's feature level; upgrade it"),
+                            new Metadata());
                 } else if (!hasRoomFor(request)) {
                     rejected = true;
                     call.close(Status.UNAVAILABLE.withDescription(LogRoom.REFUSAL), new Metadata());
@@ -100,6 +109,11 @@ final class RecipientCheck implements ServerInterceptor {
                 }
             }
         };
+    }
+
+    private boolean isFromOutdatedVoter(RequestVoteRequestProto vote) {
+        return isOutdated.test(
+                QuorumIdentity.nodeId(RaftPeerId.valueOf(vote.getServerRequest().getRequestorId())));
     }
 
     private boolean hasRoomFor(Object request) {

@@ -2,6 +2,9 @@
 package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.client.VoterAddress;
+import io.tidemark.metadata.control.Migration;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.remote.LoopThread;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;
@@ -44,6 +47,8 @@ final class VoterDiscovery implements AutoCloseable {
     private final QuorumNodeConfig config;
     private final QuorumDivision division;
     private final Supplier<QuorumView> view;
+    private final Supplier<ClusterImage> image;
+    private final SkippedMigration skipped = new SkippedMigration();
     private final QuorumPeers peers;
     private final LoopThread thread;
     /** Verified addresses. */
@@ -57,9 +62,12 @@ final class VoterDiscovery implements AutoCloseable {
     private volatile @Nullable String ownRack;
     private volatile long latestBeganNanos = System.nanoTime();
     private long polledNanos = System.nanoTime() - POLL_NANOS;
+    private List<Integer> reportedOutdated = List.of();
     private long quietSinceNanos = System.nanoTime();
 
-    VoterDiscovery(QuorumNodeConfig config, QuorumDivision division, Supplier<QuorumView> view) {
+    VoterDiscovery(
+            QuorumNodeConfig config, QuorumDivision division, Supplier<QuorumView> view, Supplier<ClusterImage> image) {
+        this.image = image;
         this.config = config;
         this.division = division;
         this.view = view;
@@ -100,6 +108,24 @@ final class VoterDiscovery implements AutoCloseable {
                 && response.getFounded()
                 && response.getNodeId() == voter.nodeId()
                 && !QuorumMembers.read(response.getSelf()).isSameVoter(voter);
+    }
+
+    boolean hasPolledSince(long nanos) {
+        return latestBeganNanos - nanos >= 0;
+    }
+
+    /** The nodes that have responded to the latest poll with software that lacks this feature level. */
+    List<Integer> votersBelow(int level) {
+        return latest.responses().values().stream()
+                .filter(response -> FeatureLevel.of(response.getSupportedFeatureLevel()) < level)
+                .map(DescribeQuorumResponse::getNodeId)
+                .sorted()
+                .toList();
+    }
+
+    /** Whether the voter lacks the cluster's level. It has then skipped the migration, and must not become the controller. */
+    boolean isOutdated(int nodeId) {
+        return votersBelow(image.get().featureLevel()).contains(nodeId);
     }
 
     void setOwnRack(String rack) {
@@ -167,7 +193,7 @@ final class VoterDiscovery implements AutoCloseable {
 
     private void tick(LongConsumer onSuperseded) {
         QuorumView now = view.get();
-        boolean isUrgent = now.controllerId() < 0 || !announced.isEmpty();
+        boolean isUrgent = now.controllerId() < 0 || !announced.isEmpty() || Migration.isNeeded(image.get());
         if (!now.founded() || (!isUrgent && System.nanoTime() - polledNanos < POLL_NANOS)) {
             return;
         }
@@ -181,6 +207,7 @@ final class VoterDiscovery implements AutoCloseable {
             thread.close();
             return;
         }
+        checkMigration(now, survey);
         List<String> missing = new ArrayList<>();
         for (QuorumMember voter : now.voters()) {
             if (!voter.isSameVoter(now.self())) {
@@ -200,6 +227,29 @@ final class VoterDiscovery implements AutoCloseable {
         silentSinceNanos.keySet().retainAll(silent);
         silent.forEach(voter -> silentSinceNanos.putIfAbsent(voter, beganNanos));
         warnIfStuck(now, missing);
+    }
+
+    private void checkMigration(QuorumView now, VoterSurvey survey) {
+        int level = image.get().featureLevel();
+        List<DescribeQuorumResponse> others = survey.responses().values().stream()
+                .filter(other -> other.getGeneration() == now.generation())
+                .toList();
+        if (skipped.isShownBy(others, now.appliedIndex(), level)) {
+            config.fatalHandler()
+                    .onFatal(
+                            "an older release ran on this voter after the cluster was migrated, so its metadata is wrong;"
+                                    + " replace this voter's disk and add it as a new voter",
+                            null);
+            thread.close();
+        }
+        List<Integer> outdated = votersBelow(level);
+        if (!outdated.isEmpty() && !outdated.equals(reportedOutdated)) {
+            LOG.error(
+                    "Voters {} run a release that lacks feature level {}; start them with this release",
+                    outdated,
+                    level);
+        }
+        reportedOutdated = outdated;
     }
 
     /** Current addresses come first, so that a voter is not rerouted while it still responds where it was. */

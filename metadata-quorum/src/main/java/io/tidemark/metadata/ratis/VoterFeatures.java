@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.control.Migration;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -8,11 +11,14 @@ import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumPeers;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.DescribeQuorumResponse;
+import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +88,21 @@ final class VoterFeatures implements AutoCloseable {
             for (BrokerImage broker : image.brokers().values()) {
                 highest = Math.min(highest, broker.supportedLevel());
             }
-            return highest;
+            // A broker that was absent during the migration is registered with a lower level.
+            return Math.max(highest, image.featureLevel());
+        }
+
+        /** Proposes the level if the voters support it; 0 stands for the highest that all nodes do. */
+        CompletionStage<CommandAnswer> upgrade(
+                ClusterImage image, int level, Function<ClusterCommand, CompletionStage<CommandAnswer>> propose) {
+            int wanted = level == 0 ? withBrokers(image) : level;
+            String problem = Migration.isNeeded(image)
+                    ? "the cluster has not been migrated yet; " + FeatureLevel.HOW_TO_MIGRATE
+                    : problem(wanted);
+            return problem == null
+                    ? propose.apply(new ClusterCommand.UpgradeFeatures(wanted))
+                    : CompletableFuture.completedFuture(
+                            CommandAnswer.failed(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL, problem, -1));
         }
 
         /** A one-line reason why the level cannot be enabled; null if it can. */

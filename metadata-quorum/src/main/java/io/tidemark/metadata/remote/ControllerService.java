@@ -157,6 +157,8 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
     }
 
     private void describe(List<VoterReplication> replication, StreamObserver<DescribeQuorumResponse> responses) {
+        // Read before the applied index, which is then at most one entry behind the one that set this level.
+        int featureLevel = feed.image().featureLevel();
         QuorumView view = endpoint.view();
         DescribeQuorumResponse.Builder response = DescribeQuorumResponse.newBuilder()
                 .setClusterId(view.clusterId())
@@ -169,7 +171,7 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                 .setFounded(view.founded())
                 .setGeneration(view.generation())
                 .addAllReplication(replication)
-                .setFeatureLevel(feed.image().featureLevel())
+                .setFeatureLevel(featureLevel)
                 .setSupportedFeatureLevel(FeatureLevel.LATEST);
         view.voters().forEach(voter -> response.addVoters(described(voter)));
         responses.onNext(response.build());

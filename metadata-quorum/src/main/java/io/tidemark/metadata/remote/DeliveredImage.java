@@ -4,9 +4,11 @@ package io.tidemark.metadata.remote;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
+import io.tidemark.metadata.control.Migration;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.recovery.RecoveryGaps;
 import io.tidemark.v1.FollowMetadataResponse;
 import java.util.ArrayList;
@@ -17,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The node's image and its listeners. Only the delivery thread changes it. Steps from different nodes
- * may overlap; whatever does not lead beyond the image is ignored.
+ * may overlap; whatever does not lead beyond the image is ignored. The image stays empty while the cluster is below {@link
+ * FeatureLevel#OLDEST_SERVED}, so nothing else on the node meets such a level.
  */
 final class DeliveredImage {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveredImage.class);
@@ -26,6 +29,7 @@ final class DeliveredImage {
     private final List<ImageListener> listeners = new ArrayList<>();
     private final CompletableFuture<ClusterImage> first = new CompletableFuture<>();
     private volatile ClusterImage image = ClusterImage.EMPTY;
+    private volatile ClusterImage received = ClusterImage.EMPTY;
     private boolean superseded;
 
     DeliveredImage(String clusterId) {
@@ -34,6 +38,11 @@ final class DeliveredImage {
 
     ClusterImage image() {
         return image;
+    }
+
+    /** The latest image that has arrived, even if it is withheld. */
+    ClusterImage received() {
+        return received;
     }
 
     /** Completes with the first image, on the delivery thread unless it is there already. */
@@ -69,20 +78,20 @@ final class DeliveredImage {
     }
 
     private void replace(ClusterImage whole) {
-        ClusterImage before = image;
+        ClusterImage before = received;
         if (RecoveryGaps.separatesIndexes(before.index(), whole.index())) {
             // Topics unknown to the recovered quorum would look deleted, and their logs would be removed.
             if (!superseded) {
                 LOG.error("The quorum was recovered while this node was running; restart the node");
             }
             superseded = true;
-        } else if (whole.index() > before.index() && isOurs(whole)) {
+        } else if (whole.index() > before.index() && whole.featureLevel() >= image.featureLevel() && isOurs(whole)) {
             moveTo(whole, ClusterImages.diff(before, whole));
         }
     }
 
     private boolean advance(ClusterDelta delta) {
-        ClusterImage before = image;
+        ClusterImage before = received;
         if (superseded || delta.toIndex() <= before.index()) {
             return true;
         }
@@ -101,13 +110,27 @@ final class DeliveredImage {
         return ours;
     }
 
-    private void moveTo(ClusterImage after, ClusterDelta delta) {
+    private void moveTo(ClusterImage after, ClusterDelta step) {
+        ClusterImage previous = received;
+        received = after;
+        if (after.featureLevel() < FeatureLevel.OLDEST_SERVED) {
+            if (Migration.isNeeded(after) && !Migration.isNeeded(previous)) {
+                LOG.info("Waiting: {}", awaitedMigration(after));
+            }
+            return;
+        }
         ClusterImage before = image;
+        ClusterDelta delta = before.index() == previous.index() ? step : ClusterImages.diff(before, after);
         image = after;
         for (ImageListener listener : listeners) {
             tell(listener, before, after, delta);
         }
         first.complete(after);
+    }
+
+    static String awaitedMigration(ClusterImage old) {
+        return "this node serves nothing until the cluster is migrated from feature level " + old.featureLevel()
+                + "; if older nodes still run, " + FeatureLevel.HOW_TO_MIGRATE;
     }
 
     private static void tell(ImageListener listener, ClusterImage before, ClusterImage after, ClusterDelta delta) {

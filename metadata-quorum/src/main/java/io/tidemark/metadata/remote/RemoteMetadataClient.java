@@ -11,6 +11,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.control.FailedCommand;
+import io.tidemark.metadata.control.Migration;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
@@ -50,7 +51,7 @@ public final class RemoteMetadataClient implements MetadataClient {
         channels = new QuorumChannels("metadata-client", loop, dialer);
         locator = new ControllerLocator(endpoints, System::nanoTime);
         commands = new CommandCalls(
-                clusterId, channels, locator, loop, () -> delivered.image().index() >= 0);
+                clusterId, channels, locator, loop, () -> delivered.received().index() >= 0);
         follower = new ImageFollower(clusterId, channels, locator, loop, new Delivery());
         heartbeats = new HeartbeatStream(clusterId, channels, locator, loop, follower);
     }
@@ -68,6 +69,11 @@ public final class RemoteMetadataClient implements MetadataClient {
 
     @Override
     public CompletionStage<CommandAnswer> submit(ClusterCommand command, long timeoutMs) {
+        ClusterImage received = delivered.received();
+        if (Migration.isNeeded(received)) {
+            return CompletableFuture.completedFuture(CommandAnswer.failed(
+                    ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, DeliveredImage.awaitedMigration(received), -1));
+        }
         if (command instanceof RegisterBroker registration
                 && registration.observedBrokerEpoch() == RegisterBroker.NOT_OBSERVED) {
             return register(registration, timeoutMs);
@@ -183,7 +189,7 @@ public final class RemoteMetadataClient implements MetadataClient {
     private final class Delivery implements ImageFollower.ImageSink {
         @Override
         public long appliedIndex() {
-            return delivered.image().index();
+            return delivered.received().index();
         }
 
         @Override

@@ -66,6 +66,7 @@ final class Samples {
                         new UUID(5, 6),
                         ClusterCommand.RegisterBroker.NOT_OBSERVED,
                         LEVEL));
+        commands.put("migrate-cluster", new MigrateCluster(13));
         commands.put("fence-brokers", new ClusterCommand.FenceBrokers(List.of(LIFE, new BrokerLife(4, 42))));
         commands.put("unfence-broker", new ClusterCommand.UnfenceBroker(LIFE));
         commands.put("begin-shutdown", new ClusterCommand.BeginShutdown(LIFE));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
-import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandAnswer;
@@ -55,7 +54,7 @@ class FeatureUpgradeTest {
     @Test
     void aRegisteredBrokerThatDoesNotSupportTheLevelStandsInItsWayUntilItIsUnregistered() {
         TestCluster cluster = TestCluster.of(2);
-        cluster.ok(supporting(cluster.registration(7), 1));
+        cluster.ok(TestCluster.supporting(cluster.registration(7), 1));
         CommandAnswer refused = cluster.submit(new UpgradeFeatures(2));
         assertThat(refused.error()).isEqualTo(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL);
         assertThat(refused.message()).contains("brokers [7] do not support feature level 2");
@@ -86,25 +85,10 @@ class FeatureUpgradeTest {
     void aBrokerThatDoesNotSupportTheClustersLevelIsNotRegistered() {
         TestCluster cluster = TestCluster.of(2);
         cluster.ok(new UpgradeFeatures(2));
-        CommandAnswer refused = cluster.submit(supporting(cluster.registration(7), 1));
+        CommandAnswer refused = cluster.submit(TestCluster.supporting(cluster.registration(7), 1));
         assertThat(refused.error()).isEqualTo(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL);
         assertThat(refused.message()).contains("feature level is 2 and broker 7 supports up to 1");
         assertThat(cluster.image.brokers()).doesNotContainKey(7);
-    }
-
-    private static RegisterBroker supporting(RegisterBroker command, int level) {
-        return new RegisterBroker(
-                command.brokerId(),
-                command.incarnationId(),
-                command.endpoint(),
-                command.rack(),
-                command.directoryId(),
-                command.previousBrokerEpoch(),
-                command.lossy(),
-                command.uncleanPartitions(),
-                command.replicaSecret(),
-                command.observedBrokerEpoch(),
-                level);
     }
 
     @Test

@@ -64,6 +64,31 @@ public final class TestCluster {
         return cluster;
     }
 
+    /** As an earlier release left it: at its level, with one live broker that has the only replica of partition 0. */
+    public static TestCluster ofRelease(int level) {
+        TestCluster cluster = new TestCluster();
+        cluster.ok(new ClusterCommand.FormatCluster("test-cluster", 1, level));
+        cluster.ok(supporting(cluster.registration(0), level));
+        cluster.unfence(0);
+        cluster.ok(new CreateTopic("orders", TOPIC, 1, 1, configs(), List.of()));
+        return cluster;
+    }
+
+    static RegisterBroker supporting(RegisterBroker command, int level) {
+        return new RegisterBroker(
+                command.brokerId(),
+                command.incarnationId(),
+                command.endpoint(),
+                command.rack(),
+                command.directoryId(),
+                command.previousBrokerEpoch(),
+                command.lossy(),
+                command.uncleanPartitions(),
+                command.replicaSecret(),
+                command.observedBrokerEpoch(),
+                level);
+    }
+
     /** This cluster at the latest feature level. */
     TestCluster upgraded() {
         ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.LATEST));

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.recovery.RecoveredImage;
@@ -93,12 +92,40 @@ class DeliveredImageTest {
         assertThat(delivered.image().index()).isEqualTo(5);
     }
 
+    @Test
+    void withholdsTheImageUntilTheClusterIsMigrated() {
+        listen();
+        delivered.apply(image(5, 11));
+        assertThat(delivered.apply(delta(5, 6))).isTrue();
+        assertThat(delivered.image()).isEqualTo(ClusterImage.EMPTY);
+        assertThat(delivered.first()).isNotDone();
+
+        delivered.apply(image(7));
+        delivered.apply(image(8, 11));
+        delivered.apply(delta(7, 9));
+        assertThat(told).containsExactly("-1>7", "7>9");
+    }
+
     private void listen() {
         delivered.add((before, after, delta) -> told.add(before.index() + ">" + after.index()));
     }
 
     private static FollowMetadataResponse image(long index) {
-        ClusterImage image = ClusterImages.apply(ClusterImage.EMPTY, ClusterDelta.empty(-1, index));
+        return image(index, FeatureLevel.LATEST);
+    }
+
+    private static FollowMetadataResponse image(long index, int level) {
+        ClusterImage empty = ClusterImage.EMPTY;
+        ClusterImage image = new ClusterImage(
+                index,
+                "c1",
+                empty.brokers(),
+                empty.topics(),
+                empty.topicIds(),
+                empty.clusterConfigs(),
+                0,
+                level,
+                Tables.EMPTY);
         return FollowMetadataResponse.newBuilder()
                 .setImage(MetadataCodec.toProto(image))
                 .build();

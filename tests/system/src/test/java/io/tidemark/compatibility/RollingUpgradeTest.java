@@ -31,12 +31,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** A cluster of each release is upgraded node by node under load. {@code build/install-release} builds them. */
+/** A cluster of the last release is upgraded node by node under load. {@code build/install-release} builds it. */
 @Tag("full")
 @Timeout(900)
 class RollingUpgradeTest {
@@ -50,10 +49,9 @@ class RollingUpgradeTest {
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicBoolean done = new AtomicBoolean();
 
-    @ParameterizedTest
-    @EnumSource
-    void noWriteFailsNoRecordIsLostAndTheNewDefaultsTakeEffect(Release release, @TempDir Path directory)
-            throws IOException {
+    @Test
+    void noWriteFailsNoRecordIsLostAndTheNewDefaultsTakeEffect(@TempDir Path directory) throws IOException {
+        Release release = Release.LAST;
         assertThat(release.home()).as("the release; run build/install-release").isDirectory();
         Path home = Files.createSymbolicLink(directory.resolve("home"), release.home());
         ClusterSetup setup = new ClusterSetup(home, directory, 3, Storage.PLAIN, List.of(), false, Map.of());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node on the data of 0.3.0 gets a store before its feature level allows tiering. */
+/** A node on the data of 0.3.0 gets a store at the start that migrates it. */
 @Tag("full")
 @Timeout(300)
 class TieredUpgradeTest {
@@ -22,22 +22,20 @@ class TieredUpgradeTest {
     private static final String TIERED = " --set remote.storage.enable=true --set local.retention.ms=100";
 
     @Test
-    void releasedRecordsAndTransactionsAreTieredOnceTheLevelIsRaised(@TempDir Path directory) throws IOException {
+    void releasedRecordsAndTransactionsAreTieredAfterTheMigration(@TempDir Path directory) throws IOException {
         Release release = Release.V0_3_0;
         release.unpack("sites", directory);
         List<String> settings = List.of("cluster.id=source", "remote.log.storage.url=" + directory.resolve("store"));
 
         try (SingleNode node = new SingleNode(ReleasedDataTest.CURRENT, directory.resolve("source"), settings);
                 Admin admin = Admin.create(node.config())) {
-            String early = "topic alter plain" + TIERED + " --bootstrap-server " + node.address();
-            assertThat(InProcess.run(List.of(early.split(" "))).err()).contains("feature level");
+            String first = "topic alter plain" + TIERED + " --bootstrap-server " + node.address();
             SampleTransactions.fenceOpen(node);
 
-            node.run("features upgrade");
             ProcessCluster.await(
                     "the topic can be tiered",
                     SingleNode.LIMIT,
-                    () -> InProcess.run(List.of(early.split(" "))).exitCode() == 0);
+                    () -> InProcess.run(List.of(first.split(" "))).exitCode() == 0);
             TOPICS.forEach(topic -> node.run("topic alter " + topic + TIERED));
             ProcessCluster.await(
                     "only the store has the records",

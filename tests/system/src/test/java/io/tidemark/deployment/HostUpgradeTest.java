@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the upgrade page's own commands on three hosts that were installed as the manual of 0.3.0 said, while a client writes. */
+/** Runs the upgrade page's own commands on three hosts that have 0.5.0 in a plain directory, while a client writes. */
 @Tag("full")
 class HostUpgradeTest {
     private static final String SERVERS = "node1.example.net:9092,node2.example.net:9092,node3.example.net:9092";
@@ -21,7 +21,7 @@ class HostUpgradeTest {
 
     @Test
     void theNodesRunEachVersionThatTheyAreSwitchedTo(@TempDir Path directory) throws Exception {
-        assertThat(Tools.ROOT.resolve("target/release-0.3.0"))
+        assertThat(Tools.ROOT.resolve("target/release"))
                 .as("the release; run build/install-release")
                 .isDirectory();
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -41,7 +41,7 @@ class HostUpgradeTest {
             switchTo(sandbox, 1, "next", "--keep-old-files", "broker can-stop", "mv -T", "ln -sfT");
             assertThat(sandbox.refused(on(1, "version=next\n" + step("--keep-old-files"))))
                     .contains("File exists");
-            switchTo(sandbox, 1, "0.3.0", "broker can-stop", "ln -sfT");
+            switchTo(sandbox, 1, "0.5.0", "broker can-stop", "ln -sfT");
             switchTo(sandbox, 1, "next", "broker can-stop", "mv -T", "ln -sfT");
             for (int host : List.of(2, 3)) {
                 switchTo(sandbox, host, "next", "--keep-old-files", "broker can-stop", "mv -T", "ln -sfT");
@@ -61,7 +61,7 @@ class HostUpgradeTest {
                 """);
         for (int host = 1; host <= 3; host++) {
             sandbox.run(on(host, """
-                    cp -r "$ROOT/target/release-0.3.0/cli/target/tidemark" /opt/tidemark
+                    cp -r "$ROOT/target/release/cli/target/tidemark" /opt/tidemark
                     useradd --system --home-dir /var/lib/tidemark tidemark
                     install -d -m 700 -o tidemark -g tidemark /var/lib/tidemark
                     mkdir -p /etc/tidemark

@@ -28,6 +28,7 @@ import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.ratis.FormattedDirectory;
+import io.tidemark.metadata.ratis.OlderNodes;
 import io.tidemark.metadata.ratis.QuorumNode;
 import io.tidemark.metadata.ratis.QuorumNodeConfig;
 import io.tidemark.metadata.ratis.QuorumStartException;
@@ -106,6 +107,7 @@ public final class Node {
             closing.add("connection limits", limits);
             directory = DataDirectory.open(config);
             closing.add("directory lock", DirectoryLock.take(directory.path()));
+            refuseOlderCluster();
             NativeCodecs.prepare(System.getProperties(), directory.path());
             if (config.hasBrokerRole()) {
                 NativeCodecs.load();
@@ -214,6 +216,14 @@ public final class Node {
     private void enableHandover() {
         if (quorum != null && config.number(ConfigKey.BROKER_STALL_TIMEOUT_MS) > 0) {
             quorum.enableHandover(broker == null ? () -> HealthGrade.OK : broker::storageGrade);
+        }
+    }
+
+    private void refuseOlderCluster() throws StartupException {
+        try {
+            OlderNodes.check(directory, config.voters(), loops.dialer());
+        } catch (QuorumStartException refused) {
+            throw new StartupException(String.valueOf(refused.getMessage()), refused);
         }
     }
 

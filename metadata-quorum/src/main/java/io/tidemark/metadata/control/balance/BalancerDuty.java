@@ -68,7 +68,7 @@ public final class BalancerDuty {
     /** The step to submit now, if any. Call after each change of the image, and about once a second. */
     public Optional<ClusterCommand> due(ClusterImage image, long nowMs) {
         lost.observe(image, nowMs);
-        if (nowMs - nextMs < 0 || image.featureLevel() < FeatureLevel.SELF_REPAIR) {
+        if (nowMs - nextMs < 0 || image.featureLevel() < FeatureLevel.OLDEST_SERVED) {
             return Optional.empty();
         }
         nextMs = nowMs + PAUSE_MS;
