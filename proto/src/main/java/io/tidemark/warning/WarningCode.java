@@ -68,7 +68,7 @@ public enum WarningCode {
      * if the only cause is a source that was a mirror, and the link has met no transaction.
      */
     TRANSACTION_OFFSETS_UNCERTAIN(WARNING_SEVERITY_ERROR),
-    /** This cluster's feature level is too low to keep transactions whole. */
+    /** The link has met transactions, but has not stored its first consistency point, so a failover can tear them. */
     TRANSACTION_LEVEL_TOO_LOW(WARNING_SEVERITY_ERROR),
     /** The last offsets of these groups could not be committed. Check them with {@code tidemark group describe}. */
     GROUP_OFFSETS_NOT_COMMITTED(WARNING_SEVERITY_ERROR),
@@ -127,7 +127,7 @@ public enum WarningCode {
     REVERSED_LINK_UNREACHABLE(WARNING_SEVERITY_WARNING),
     /** The filter also selects this cluster's own topics, which a later switchover makes read-only here. */
     REVERSED_LINK_COPIES_MORE(WARNING_SEVERITY_WARNING),
-    /** The old source's feature level is too low for what the message names. Upgrade it first. */
+    /** Only from release 0.5.0: the old source's feature level is too low for what the message names. Upgrade it first. */
     OLD_SOURCE_LEVEL_TOO_LOW(WARNING_SEVERITY_WARNING),
     /** A failback moves no writes. A switchover on the old source does. */
     WRITES_STAY_HERE(WARNING_SEVERITY_INFO),
@@ -137,11 +137,11 @@ public enum WarningCode {
     NO_TOPICS(WARNING_SEVERITY_ERROR),
     /** A topic, partition or group has a problem that {@code mirror describe} shows too. */
     LINK_PROBLEM(WARNING_SEVERITY_WARNING),
-    /** A copy does not hide the same records as its source, as below feature level 12. [Follow the message](retractions.md#mirrors). */
+    /** A copy does not hide the same records as its source. [Follow the message](retractions.md#mirrors). */
     RETRACTIONS_DIFFER(WARNING_SEVERITY_WARNING),
     /** The source has something that the link leaves out. The subject is the kind of thing. */
     LEFT_OUT(WARNING_SEVERITY_WARNING),
-    /** This cluster's feature level is too low to list what the link leaves out. */
+    /** The link failed over on an earlier release, which could not list what it left out. */
     LEFT_OUT_UNKNOWN(WARNING_SEVERITY_INFO),
     /** The writes to these topics stay on the source. Do not move a bootstrap name that their clients use. */
     TOPICS_STAY(WARNING_SEVERITY_WARNING),
@@ -179,7 +179,7 @@ public enum WarningCode {
     TOPIC_NO_LONGER_COPIED(WARNING_SEVERITY_WARNING),
     /** A copy that leaves its link without a switch shows all its records, even those of incomplete transactions. */
     COPY_LEAVES_LINK(WARNING_SEVERITY_WARNING),
-    /** The warning comes from release 0.4.0 or older, or was stored below feature level 12. Read the message. */
+    /** An earlier release stored the warning without a code. Read the message. */
     UNCLASSIFIED(WARNING_SEVERITY_WARNING),
 
     // ## Stopped copies
@@ -233,7 +233,7 @@ public enum WarningCode {
     TOPIC_NOT_IN_BACKUP(WARNING_SEVERITY_ERROR),
     /** The topic existed, but [no backup had read it](backup-results.md#topics-that-no-backup-has-read). The subjects are its names. */
     TOPIC_NEVER_READ(WARNING_SEVERITY_ERROR),
-    /** A topic may have been created and deleted between two backups. Name each topic with {@code --topic}. A warning below feature level 11. */
+    /** A topic may have been created and deleted between two backups. Name each topic with {@code --topic}. A warning for a time at which the cluster did not record deletions yet. */
     TOPICS_UNKNOWN(WARNING_SEVERITY_ERROR),
     /** The topic was replaced between the two backups around the restored time. For the other one, choose an earlier or a later time. A warning if their writes show which was in use. */
     TOPIC_REPLACED(WARNING_SEVERITY_ERROR),
@@ -269,7 +269,7 @@ public enum WarningCode {
     GROUPS_UNKNOWN(WARNING_SEVERITY_ERROR),
     /** ACLs hid the group offsets from the backup, so consumers lose their positions. [Grant access](backup-details.md#permissions), or pass {@code --skip-groups}. A warning if a drill only finds none. */
     NO_GROUP_OFFSETS(WARNING_SEVERITY_ERROR),
-    /** Groups do not get their configs or share state, because the restoring user lacks AlterConfigs, the feature level is too low, or the backup lacks them. Set them before the groups start. A warning for groups that get no offsets. */
+    /** Groups do not get their configs or share state, because the restoring user lacks AlterConfigs or the backup lacks them. Set them before the groups start. A warning for groups that get no offsets. */
     GROUP_CONFIGS_NOT_RESTORED(WARNING_SEVERITY_ERROR),
     /** A share group's dead-letter topic is neither in this cluster nor restored. Create it before the group starts, and with ACLs [confirm it](share-groups.md#copied-share-groups). A warning for groups that get no offsets. */
     DEAD_LETTER_TOPIC_MISSING(WARNING_SEVERITY_ERROR),
@@ -324,7 +324,7 @@ public enum WarningCode {
     TOPIC_IS_MIRROR(WARNING_SEVERITY_ERROR),
     /** A link keeps this name read-only here. Restore on the active site, or under a name that it does not select. */
     NAME_RESERVED_BY_LINK(WARNING_SEVERITY_ERROR),
-    /** The topic has retracted records, which a cluster below feature level 12 would deliver. Upgrade it, or restore an earlier time. */
+    /** Only from release 0.5.0: the topic has retracted records, which the target would deliver. Upgrade the target. */
     RETRACTIONS_UNSUPPORTED(WARNING_SEVERITY_ERROR),
     /** {@code --replication-factor} exceeds the number of brokers. */
     TOO_FEW_BROKERS(WARNING_SEVERITY_ERROR),

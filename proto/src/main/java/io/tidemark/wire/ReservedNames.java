@@ -18,7 +18,7 @@ public final class ReservedNames {
     /** The topic of the group coordinators. */
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
 
-    /** The topic of the transaction coordinators. Below feature level 9, a topic of this name is a user's. */
+    /** The topic of the transaction coordinators. */
     public static final String TRANSACTION_TOPIC = "__transaction_state";
 
     private ReservedNames() {}

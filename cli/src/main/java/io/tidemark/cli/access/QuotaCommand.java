@@ -175,7 +175,6 @@ public final class QuotaCommand {
         void run(SecurityAdmin security) {
             QuotaChange.Builder change =
                     entity().newChange().setProducerByteRate(0).setConsumerByteRate(0);
-            // A cluster below feature level 8 refuses this field.
             if (stored(security).getRequestPercentage() > 0) {
                 change.setRequestPercentage(0);
             }

@@ -42,7 +42,6 @@ import picocli.CommandLine.Option;
                         + " Needs no cluster without --record, and may run while a backup does. Exits with 3 if the store refuses a deletion or keeps earlier versions, or a pack is unreadable.",
         footer = {"", "Example:", "  tidemark backup prune --repo /mnt/backup --keep 30d --yes"})
 final class BackupPrune implements Callable<Integer> {
-    private static final int RECORD_FEATURE_LEVEL = 11;
 
     private final Session session;
 
@@ -144,8 +143,6 @@ final class BackupPrune implements Callable<Integer> {
                     .toList();
             if (statuses.isEmpty()) {
                 problem = "the cluster has none of the repository's topics; check its address and this user's ACLs";
-            } else if (admin.describeQuorum().getFeatureLevel() < RECORD_FEATURE_LEVEL) {
-                problem = "that needs feature level " + RECORD_FEATURE_LEVEL + "; run 'tidemark features upgrade'";
             } else {
                 admin.recordBackups(statuses);
                 return true;

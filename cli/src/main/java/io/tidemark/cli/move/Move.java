@@ -54,7 +54,6 @@ public record Move(String topic, int partition, PartitionRecord record) {
         if (record.getAddingCount() < record.getRemovingCount()) {
             return joining + ", because the replication factor falls";
         }
-        return joining + ", because the remaining ISR would be below min.insync.replicas or min.insync.racks, or the"
-                + " cluster's feature level is below 12";
+        return joining + ", because the remaining ISR would be below min.insync.replicas or min.insync.racks";
     }
 }

@@ -58,8 +58,6 @@ public final class MoveText {
             case ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE ->
                 "too few of the remaining replicas are in sync; wait for them to catch up";
             case ERROR_CODE_INVALID_REQUEST -> "the throttle must be at least 1 byte per second";
-            case ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL ->
-                "the cluster's feature level does not support throttles; run 'tidemark features upgrade'";
             default -> error.name();
         };
     }

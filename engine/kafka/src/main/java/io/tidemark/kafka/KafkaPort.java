@@ -16,7 +16,6 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Set;
@@ -153,8 +152,7 @@ final class KafkaPort extends ChannelInitializer<Channel> {
     /** An image without this registration may be too old to prove that a topic does not exist. */
     private boolean isServing() {
         ClusterImage image = broker.metadata().image();
-        return image.featureLevel() >= FeatureLevel.KAFKA_PROTOCOL
-                && broker.dataPath().authorizer().isReady()
+        return broker.dataPath().authorizer().isReady()
                 && ListenerAdvertiser.registration(image, broker.identity()) != null;
     }
 

@@ -11,18 +11,14 @@ import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Submits this broker's listener addresses until the metadata holds them. Thread-safe. */
 final class ListenerAdvertiser implements ImageListener {
-    private static final Logger LOG = LoggerFactory.getLogger(ListenerAdvertiser.class);
     private static final long TIMEOUT_MS = 5_000;
     private static final long RETRY_MS = 500;
 
@@ -30,7 +26,6 @@ final class ListenerAdvertiser implements ImageListener {
     private final BrokerIdentity identity;
     private final SortedMap<String, Endpoint> listeners;
     private final AtomicBoolean submitting = new AtomicBoolean();
-    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean closed;
 
     ListenerAdvertiser(MetadataClient metadata, BrokerIdentity identity, SortedMap<String, Endpoint> listeners) {
@@ -55,15 +50,7 @@ final class ListenerAdvertiser implements ImageListener {
         if (closed || self == null || listeners.equals(BrokerListeners.of(image, self.brokerId()))) {
             return;
         }
-        if (image.featureLevel() < FeatureLevel.KAFKA_PROTOCOL) {
-            if (!warned.getAndSet(true)) {
-                LOG.warn(
-                        "Kafka clients are refused: their protocol needs feature level {} and the cluster has {};"
-                                + " run 'tidemark features upgrade'",
-                        FeatureLevel.KAFKA_PROTOCOL,
-                        image.featureLevel());
-            }
-        } else if (!submitting.getAndSet(true)) {
+        if (!submitting.getAndSet(true)) {
             metadata.submit(
                             new SetListeners(new BrokerLife(self.brokerId(), self.brokerEpoch()), listeners),
                             TIMEOUT_MS)

@@ -14,7 +14,6 @@ import io.tidemark.engine.tier.TierTree;
 import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Retractions;
@@ -24,7 +23,6 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;
 import io.tidemark.v1.ChangeRetractions;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MountTierRequest;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
@@ -223,15 +221,6 @@ final class Mounts {
     /** Copies the parts that the mounted topic lacks. One that the heads lack stays, because that is no reinstatement. */
     private void hide(ByteString topicId, List<Retraction> parts) throws InterruptedException {
         ClusterImage image = broker.metadata().image();
-        if (image.featureLevel() < FeatureLevel.RETRACTIONS) {
-            if (parts.stream().noneMatch(RetractionParts::isInForce)) {
-                return;
-            }
-            throw new Commands.Refused(
-                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "the source has retracted records, which this cluster would deliver, because it is below feature level"
-                            + " 12; upgrade every node, and run 'tidemark features upgrade'");
-        }
         List<Retraction> changed = new ArrayList<>();
         for (Retraction merged : RetractionParts.merge(List.of(), parts)) {
             Retraction part = merged.toBuilder().setTopicId(topicId).build();

@@ -16,7 +16,6 @@ import io.tidemark.engine.tier.TierException;
 import io.tidemark.metadata.command.TierCommands;
 import io.tidemark.metadata.control.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierIdentity;
 import java.io.IOException;
@@ -60,7 +59,7 @@ final class StoreConnection implements AutoCloseable {
     /** After the first attempt: why the URL or the credentials are wrong, or an empty text. */
     private final CompletableFuture<String> rejection = new CompletableFuture<>();
 
-    private final CompletableFuture<Void> supported = new CompletableFuture<>();
+    private final CompletableFuture<Void> hasImage = new CompletableFuture<>();
     private volatile @Nullable ObjectStore objects;
     private volatile @Nullable MarkedStore attached;
     private volatile String problem = "the broker is still connecting to its store";
@@ -96,9 +95,7 @@ final class StoreConnection implements AutoCloseable {
         broker.metadata().addListener((before, after, delta) -> {
             uploads.setRate(rate(after, ConfigKey.TIER.copyBytesPerS));
             reads.setRate(rate(after, ConfigKey.TIER.fetchBytesPerS));
-            if (after.featureLevel() >= FeatureLevel.TIERED_STORAGE) {
-                supported.complete(null);
-            }
+            hasImage.complete(null);
         });
         thread.setDaemon(true);
         thread.start();
@@ -242,11 +239,11 @@ final class StoreConnection implements AutoCloseable {
     }
 
     private void identify(ObjectStore opened) throws TierException, InterruptedException {
-        if (!supported.isDone()) {
-            // The store works, and the cluster has no use for it yet.
+        if (!hasImage.isDone()) {
+            // The store works, and the node has no metadata yet.
             metrics.storeResponded(true);
         }
-        Commands.await(supported);
+        Commands.await(hasImage);
         if (Tiers.id(broker.metadata().image()).isEmpty()) {
             if (!hasCandidate) {
                 writeCandidate(opened);

@@ -75,15 +75,8 @@ public final class KafkaTopicConfigs {
                     ? TopicConfigs.problems(one)
                     : KafkaConfigKeys.ALL.problems(one);
             problems.addAll(invalid);
-            if (invalid.isEmpty() && featureLevel < ownLevel(name)) {
+            if (invalid.isEmpty() && Math.max(featureLevel, FeatureLevel.OLDEST_SERVED) < ownLevel(name)) {
                 problems.add(needsLevel(name, ownLevel(name)));
-            } else if (invalid.isEmpty()
-                    && featureLevel < FeatureLevel.KAFKA_CONFIGS
-                    && !isNative(name, value)
-                    && !isDroppedBeforeItsLevel(name, value)) {
-                problems.add(needsLevel("this value of " + name));
-            } else if (invalid.isEmpty() && isTieringTooEarly(name, value, featureLevel)) {
-                problems.add(tieringNeedsLevel(name));
             }
         });
         return problems;
@@ -95,15 +88,14 @@ public final class KafkaTopicConfigs {
     }
 
     /** Returns the configs for a command, given user input without {@link #problems}. */
-    public static SortedMap<String, String> forCommand(Map<String, String> input, int featureLevel) {
-        boolean hasLevel = featureLevel >= FeatureLevel.KAFKA_CONFIGS;
+    public static SortedMap<String, String> forCommand(Map<String, String> input) {
         SortedMap<String, String> configs = new TreeMap<>();
         canonical(input).forEach((name, value) -> {
             // Kafka accepts a minimum above the replication factor.
             boolean isMinimum = name.equals(TopicConfigs.MIN_IN_SYNC_REPLICAS.name());
-            if (isNative(name, value) && !(isMinimum && hasLevel)) {
+            if (isNative(name, value) && !isMinimum) {
                 configs.put(name, value);
-            } else if (hasLevel || !isDroppedBeforeItsLevel(name, value)) {
+            } else {
                 configs.put(MARK + name, value);
             }
         });
@@ -177,18 +169,5 @@ public final class KafkaTopicConfigs {
 
     private static boolean isNative(String name, String value) {
         return TopicConfigs.has(name) && TopicConfigs.problem(name, value) == null;
-    }
-
-    /** What release 0.2.0 accepted without storing it must stay acceptable during an upgrade. */
-    private static boolean isDroppedBeforeItsLevel(String name, String value) {
-        TopicConfigKey<?> key = KAFKA_ONLY.get(name);
-        if (name.startsWith("flush.") || name.startsWith("message.timestamp.")) {
-            return key != null && value.equals(String.valueOf(Long.MAX_VALUE));
-        }
-        return key != null
-                && (value.equals(key.defaultText())
-                        || name.equals("compression.type")
-                        || (TierConfigs.NAMES.contains(name) && !name.equals(Tiers.ENABLE))
-                        || KafkaConfigKeys.reasonForNoEffect(name) != null);
     }
 }

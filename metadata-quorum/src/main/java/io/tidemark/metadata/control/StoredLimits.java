@@ -51,7 +51,7 @@ public final class StoredLimits {
     }
 
     /** The feature level from which a limit can be stored. */
-    public static int levelOf(String limit) {
+    private static int levelOf(String limit) {
         return TIER_RATES.contains(limit) ? FeatureLevel.TIER_RATES : FeatureLevel.CONNECTION_LIMITS;
     }
 

@@ -38,17 +38,11 @@ public final class FeatureLevel {
     /** The ids of recent drills are kept, so that a retried request cannot create a canary topic twice. */
     public static final int USED_DRILL_IDS = 7;
 
-    /** Aborted switchovers, exclude filters, and the pause and split of a mirror's topics. */
-    public static final int MIRROR_OPERATIONS = 8;
-
     /** A topic records the mirror links that have made it read-only, and a failback can truncate it. */
     public static final int FENCES_AND_TRUNCATIONS = 8;
 
     /** A user's password verifiers are stored with the most recently set first. */
     public static final int NEWEST_PASSWORD = 8;
-
-    /** Kafka clients can commit offsets with an empty group id, whose records older brokers skip. */
-    public static final int EMPTY_GROUP_ID = 8;
 
     /** Every topic config and value that Kafka accepts, and its replication throttles. */
     public static final int KAFKA_CONFIGS = 8;
@@ -68,47 +62,20 @@ public final class FeatureLevel {
     /** Producer ids that do not repeat in another cluster, or in a copy of this one. */
     public static final int PRODUCER_STATE = 8;
 
-    /** Classic members in a group of KIP-848 consumers, and offsets with a retention time of their own. */
-    public static final int KAFKA_GROUP_MIGRATION = 8;
-
     /** Transactional batches, their markers and pending offsets, and the topic of the transaction coordinators. */
     public static final int TRANSACTIONS = 9;
 
     /** Replica moves that the controller starts by itself, decommissioned brokers and granted stops. */
     public static final int SELF_REPAIR = 9;
 
-    /** Idle transactional ids are packed when memory is short, and no longer expire early. */
-    public static final int PACKED_TRANSACTIONAL_IDS = 10;
-
-    /** Links copy topics whose names begin with two underscores, and their reports name what they leave out. */
-    public static final int MIRROR_OMISSIONS = 11;
-
     /** The quorum refuses topics under the names that a mirror link copies or has taken over. */
     public static final int OWNED_NAMES = 11;
-
-    /** Share groups, their state in committed offsets, and the topic config for their dead letters. */
-    public static final int SHARE_GROUPS = 11;
-
-    /** A broker whose disk is too full for its coordinators is demoted. */
-    public static final int FULL_DISK_DEMOTION = 11;
-
-    /** A link's report says when the source confirmed the deletion of a topic. */
-    public static final int DATED_DELETIONS = 11;
-
-    /** Logs store digests of the idempotent batches that are deleted or compacted. */
-    public static final int BATCH_DIGESTS = 11;
 
     /** Topics can keep their records in an object store. */
     public static final int TIERED_STORAGE = 11;
 
     /** The quorum records when topics and links are created, and when topics are deleted. */
     public static final int TOPIC_LIFETIMES = 11;
-
-    /** A link's cut has the log ends that it needs. */
-    public static final int CUT_ENDS = 11;
-
-    /** The fetches of idle partitions may be parked for longer than a follower may lag. */
-    public static final int IDLE_FETCHES = 11;
 
     /** Links copy passwords, quotas and ACLs of every type, and the quorum records prunes. */
     public static final int STANDBY_ACCESS = 11;
@@ -146,29 +113,17 @@ public final class FeatureLevel {
     /** A tier's row keeps its end from when tiering was turned off, even after it is turned on again. */
     public static final int DROPPED_TIERS = 12;
 
-    /** The roots of a tier record what retention has deleted. */
-    public static final int TIER_EXPIRIES = 12;
-
-    /** A link records the age of its users and ACLs and their state at the promotion, and its reversal undoes no revocation. */
-    public static final int KEPT_REVOCATIONS = 12;
-
     /** Copied dead-letter configs store the id of the topic that was copied with them. */
     public static final int DEAD_LETTER_TOPIC_IDS = 12;
 
     /** A link stores the names of the topics whose writes stay on its source. */
     public static final int STAYING_NAMES = 12;
 
-    /** A mirror partition stores the replacements of compacted records that it has yet to copy. */
-    public static final int AWAITED_REPLACEMENTS = 12;
-
     /** After tiering is turned off, the store serves the records that some replicas have on disk and others lack. */
     public static final int GRADUAL_TIER_EXIT = 12;
 
     /** A decommission records that the tier has confirmed the broker's records. */
     public static final int CHECKED_DECOMMISSIONS = 12;
-
-    /** Leaders merge small tiered objects, so a root may release objects whose records it keeps. */
-    public static final int MERGED_OBJECTS = 12;
 
     /** Any broker can report a lost object of the tier, and replace it from its disk. */
     public static final int REPAIRS_BY_REPLICAS = 12;
@@ -184,9 +139,6 @@ public final class FeatureLevel {
 
     /** Topics can skip offsets in a failover or a restore. */
     public static final int OFFSET_GAPS = 12;
-
-    /** Links store their warnings, and copies the reason why they stopped, with a code. */
-    public static final int WARNING_CODES = 12;
 
     /** Records can be retracted, which hides them from consumers. */
     public static final int RETRACTIONS = 12;

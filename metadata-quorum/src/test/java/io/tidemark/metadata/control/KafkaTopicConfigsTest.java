@@ -36,13 +36,9 @@ class KafkaTopicConfigsTest {
         Map<String, String> config = config(text);
 
         assertThat(KafkaTopicConfigs.problems(config, LEVEL)).isEmpty();
-        assertThat(KafkaTopicConfigs.problems(config, LEVEL - 1))
-                .singleElement()
-                .asString()
-                .contains("feature level 8");
         assertThat(TopicConfigs.problems(config)).as("native calls").hasSize(1);
 
-        Map<String, String> command = KafkaTopicConfigs.forCommand(config, LEVEL);
+        Map<String, String> command = KafkaTopicConfigs.forCommand(config);
         assertThat(KafkaTopicConfigs.stored(command)).isEqualTo(config);
         command.forEach((name, value) -> {
             assertThat(KafkaTopicConfigs.problemInCommand(name, value, LEVEL)).isNull();
@@ -67,7 +63,6 @@ class KafkaTopicConfigsTest {
                 "compression.gzip.level=0",
                 "segment.index.bytes=3",
                 "preallocate=yes",
-                "remote.storage.enable=true",
                 "follower.replication.throttled.replicas=*,0:1",
                 "kafka:retention.ms=0"
             })
@@ -75,24 +70,9 @@ class KafkaTopicConfigsTest {
         Map<String, String> config = config(text);
 
         assertThat(KafkaTopicConfigs.problems(config, LEVEL)).hasSize(1);
-        KafkaTopicConfigs.forCommand(config, LEVEL)
+        KafkaTopicConfigs.forCommand(config)
                 .forEach((name, value) -> assertThat(KafkaTopicConfigs.problemInCommand(name, value, LEVEL))
                         .isNotNull());
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "compression.type=lz4",
-                "segment.index.bytes=1024",
-                "flush.ms=9223372036854775807",
-                "message.timestamp.after.max.ms=9223372036854775807",
-                "remote.storage.enable=false",
-                "leader.replication.throttled.replicas="
-            })
-    void whatTheLastReleaseIgnoredStaysAcceptedBelowTheLevel(String text) {
-        assertThat(KafkaTopicConfigs.problems(config(text), LEVEL - 1)).isEmpty();
-        assertThat(KafkaTopicConfigs.forCommand(config(text), LEVEL - 1)).isEmpty();
     }
 
     @Test

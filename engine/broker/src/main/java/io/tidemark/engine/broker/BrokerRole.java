@@ -396,8 +396,7 @@ final class BrokerRole {
         if (!BrokerListeners.of(parts.metadata().image(), config.nodeId())
                 .entrySet()
                 .containsAll(named.entrySet())) {
-            return "the named listeners are not advertised yet, which needs feature level "
-                    + FeatureLevel.KAFKA_PROTOCOL;
+            return "the named listeners are not advertised yet";
         }
         return current.isLeaseValid() ? "" : "broker has no valid lease";
     }

@@ -71,7 +71,7 @@ final class NodeAccess implements AutoCloseable {
     }
 
     /**
-     * The first image may come from a voter that lags. An empty change passes through the Raft log at every feature level, so
+     * The first image may come from a voter that lags. An empty change passes through the Raft log, so
      * the index in its response covers every earlier change. Unlike a registration, this also works without the broker role.
      */
     void catchUp() {

@@ -7,7 +7,6 @@ import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.control.SafeStops;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.VoterReplication;
 import java.util.List;
@@ -82,7 +81,7 @@ final class StopPermission {
             }
             RequestStop request = request(voters);
             blocker = SafeStops.blocker(metadata.image(), request, quorum.getVotersList(), clock.wallMs());
-            if (!blocker.isEmpty() || metadata.image().featureLevel() < FeatureLevel.SELF_REPAIR) {
+            if (!blocker.isEmpty()) {
                 return blocker;
             }
             return blocker(get(metadata.submit(request, CALL_MS), deadlineMs));

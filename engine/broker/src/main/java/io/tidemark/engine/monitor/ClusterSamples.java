@@ -9,7 +9,6 @@ import io.tidemark.metadata.control.RackSpread;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
@@ -106,9 +105,7 @@ public final class ClusterSamples {
         out.add(Metric.SCRAPE_OMITTED, Math.max(0, Math.max(ages.size(), drills.size()) - detailLimit), "backups");
         if (!ages.isEmpty()) {
             out.add(Metric.RESTORE_DRILL_AGE_SECONDS, secondsSincePassed(backups, BackupStatus::getDrill, wallMs));
-            if (image.featureLevel() >= FeatureLevel.STANDBY_ACCESS) {
-                out.add(Metric.PRUNE_AGE_SECONDS, secondsSincePassed(backups, BackupStatus::getPrune, wallMs));
-            }
+            out.add(Metric.PRUNE_AGE_SECONDS, secondsSincePassed(backups, BackupStatus::getPrune, wallMs));
         }
     }
 

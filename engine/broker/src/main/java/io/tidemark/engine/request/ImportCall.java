@@ -10,7 +10,6 @@ import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.ProducerQuota;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.CorruptBatchException;
@@ -140,9 +139,7 @@ final class ImportCall implements ProduceReply {
     private boolean keepsProducers() {
         ClusterImage image = path.image().get();
         TopicImage topic = image.topics().get(key.topicId());
-        return topic != null
-                && topic.state() == TopicState.TOPIC_STATE_MIRROR
-                && image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS;
+        return topic != null && topic.state() == TopicState.TOPIC_STATE_MIRROR;
     }
 
     private static ImportInput toInput(

@@ -9,7 +9,6 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.Failovers;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -78,12 +77,6 @@ public final class TopicAccess {
         return ReservedNames.isInternalTopic(topic);
     }
 
-    /** Whether the brokers maintain this topic. A user's topic from before transactions stays the user's until it is removed. */
-    public static boolean isInternal(ClusterImage image, String topic) {
-        return topic.equals(OffsetsTopic.NAME)
-                || (topic.equals(TransactionTopic.NAME) && image.featureLevel() >= FeatureLevel.TRANSACTIONS);
-    }
-
     /** The refusal for a caller that lacks the permission on the topic, whether or not it exists; null if it has it. */
     public @Nullable Refusal check(RequestContext context, Permission permission, String topic) {
         return authorizer.check(context, permission, topic);
@@ -133,13 +126,13 @@ public final class TopicAccess {
                     ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
                     "topic \"" + topic.name() + "\" has no partition " + partition);
         }
-        if (permission == Permission.TOPIC_WRITE && isInternal(image, topic.name())) {
+        if (permission == Permission.TOPIC_WRITE && isInternal(topic.name())) {
             String kind = topic.name().equals(OffsetsTopic.NAME) ? "group" : "transaction";
             return Resolved.refused(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
                     topic.name() + " is written by " + kind + " coordinators only");
         }
-        if (permission == Permission.TOPIC_DELETE && isInternal(image, topic.name())) {
+        if (permission == Permission.TOPIC_DELETE && isInternal(topic.name())) {
             return Resolved.refused(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
                     topic.name().equals(OffsetsTopic.NAME)

@@ -16,7 +16,7 @@ import java.util.UUID;
 
 /**
  * Rejects a call that a broker has meant for another process. Without TLS, a node of any cluster can have taken a stopped broker's
- * address, and would answer for it. Brokers before 0.4.0 neither send nor check the header.
+ * address, and would answer for it.
  */
 public final class Addressee implements ServerInterceptor {
     private static final Metadata.Key<String> INCARNATION =

@@ -3,7 +3,6 @@ package io.tidemark.engine.transport;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.tidemark.engine.log.LogRepair;
 import io.tidemark.engine.log.LogRepair.Copy;
@@ -53,8 +52,7 @@ final class ReplicaCopies {
                     .toList();
             return response.getWasRead() ? Optional.of(new Copy(response.getIntact(), batches)) : Optional.empty();
         } catch (StatusRuntimeException failed) {
-            boolean isOlder = failed.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
-            return isOlder ? Optional.of(new Copy(true, List.of())) : Optional.empty();
+            return Optional.empty();
         }
     }
 

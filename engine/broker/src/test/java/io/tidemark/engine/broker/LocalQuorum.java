@@ -16,7 +16,6 @@ import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +33,8 @@ final class LocalQuorum implements AutoCloseable {
     private long index = -1;
 
     LocalQuorum(int leaseMs) {
-        this(leaseMs, FeatureLevel.LATEST);
-    }
-
-    LocalQuorum(int leaseMs, int featureLevel) {
         this.leaseMs = leaseMs;
-        decide(new ClusterCommand.FormatCluster("test-cluster", 1_000, featureLevel));
+        decide(new ClusterCommand.FormatCluster("test-cluster", 1_000));
     }
 
     MetadataClient client() {

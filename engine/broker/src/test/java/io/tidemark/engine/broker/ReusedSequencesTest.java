@@ -10,16 +10,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.LiveFiles;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.ProducerFold;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -93,20 +92,22 @@ class ReusedSequencesTest {
         assertOnlyRetriesAreAcknowledged();
     }
 
-    /** Below its feature level a broker leaves the files that 0.3.0 does. */
+    /** Release 0.3.0 left no file of digests. */
     @Test
     @Tag("full")
     void stateWithoutDigestsAcknowledgesNothingThatItCannotCompare() throws Exception {
-        brokers.quorum().close();
-        brokers = new LocalBrokers(new LocalQuorum(30_000, FeatureLevel.BATCH_DIGESTS - 1), Clock.system());
         startCluster();
         kill(2);
         writeOriginals();
         compact();
         assertOnlyRetriesAreAcknowledged();
-        assertThat(count("digests")).isZero();
+        ClusterClient.await("the digests are saved", () -> count("digests") > 0);
 
-        restartLeader();
+        kill(leader);
+        for (Path digests : LiveFiles.endingWith(directory, "digests")) {
+            Files.delete(digests);
+        }
+        startLeader();
         for (ProduceResponse answer : List.of(write(0, "a=1", "b=1"), write(0, "a=9", "b=1"), write(2, "a=2"))) {
             assertThat(answer.getError()).isEqualTo(ERROR_CODE_DUPLICATE_SEQUENCE);
             assertThat(answer.getAppended()).isTrue();
@@ -183,6 +184,10 @@ class ReusedSequencesTest {
 
     private void restartLeader() throws Exception {
         kill(leader);
+        startLeader();
+    }
+
+    private void startLeader() throws Exception {
         start(leader);
         brokers.awaitReady();
         client.close();

@@ -11,7 +11,6 @@ import io.tidemark.engine.transaction.TransactionBudget;
 import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.engine.transaction.Transactions;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.v1.TransactionResult;
 import java.io.IOException;
@@ -157,8 +156,8 @@ class TransactionClusterChangesTest {
     }
 
     @Test
-    void openTransactionsOutliveTheUpgradeToPackedIdsAndAFailoverAfterIt() throws Exception {
-        start(new LocalQuorum(LEASE_MS, FeatureLevel.TRANSACTIONS));
+    void openTransactionsOutliveThePackingOfIdsAndAFailoverAfterIt() throws Exception {
+        start(new LocalQuorum(LEASE_MS));
         create(TOPIC, ALL, Map.of());
         TransactionClient committing = new TransactionClient(brokers, client, "committing");
         TransactionClient aborting = new TransactionClient(brokers, client, "aborting");
@@ -167,13 +166,6 @@ class TransactionClusterChangesTest {
         wallShiftMs.set(IDLE_MS);
         committing.write(TOPIC, "before");
         aborting.addAndWrite(TOPIC, "aborted");
-        wallShiftMs.set(0);
-        fillMemory(node);
-        wallShiftMs.set(IDLE_MS);
-        awaitRoom(node);
-        assertThat(stateOn(node).packs()).isEmpty();
-
-        decide(new ClusterCommand.UpgradeFeatures(FeatureLevel.PACKED_TRANSACTIONAL_IDS));
         // The oldest ids are packed first.
         wallShiftMs.set(-IDLE_MS);
         TransactionClient idle = new TransactionClient(brokers, client, "idle");
@@ -217,9 +209,5 @@ class TransactionClusterChangesTest {
                     Stream.generate(() -> startNewId(node)).limit(IDS_PER_ROUND).toList();
             results = round.stream().map(CompletableFuture::join).toList();
         } while (!results.contains(TransactionBudget.FULL));
-    }
-
-    private void awaitRoom(int node) {
-        ClusterClient.await("a new id fits", () -> startNewId(node).join().getError() == ERROR_CODE_UNSPECIFIED);
     }
 }

@@ -19,20 +19,17 @@ class JobAgesTest {
     @Test
     void aJobCountsFromItsLastSuccessOrFrom1970() throws IOException {
         BackupStatus.Builder status = BackupStatus.newBuilder().setTopicId(Uuids.toBytes(Fixtures.TOPIC));
-        assertThat(ages(status, FeatureLevel.STANDBY_ACCESS)).isEmpty();
+        assertThat(ages(status)).isEmpty();
 
         status.setRestorableUntilMs(1);
-        assertThat(ages(status, FeatureLevel.STANDBY_ACCESS))
-                .containsExactlyInAnyOrder("restore_drill_age_seconds 9.0", "prune_age_seconds 9.0");
-        assertThat(ages(status, FeatureLevel.STANDBY_ACCESS - 1)).containsExactly("restore_drill_age_seconds 9.0");
+        assertThat(ages(status)).containsExactlyInAnyOrder("restore_drill_age_seconds 9.0", "prune_age_seconds 9.0");
 
         status.getDrillBuilder().setTimeMs(8_000).setLastPassedMs(2_000);
         status.getPruneBuilder().setTimeMs(8_000).setPassed(true);
-        assertThat(ages(status, FeatureLevel.STANDBY_ACCESS))
-                .containsExactlyInAnyOrder("restore_drill_age_seconds 7.0", "prune_age_seconds 1.0");
+        assertThat(ages(status)).containsExactlyInAnyOrder("restore_drill_age_seconds 7.0", "prune_age_seconds 1.0");
     }
 
-    private static List<String> ages(BackupStatus.Builder status, int featureLevel) throws IOException {
+    private static List<String> ages(BackupStatus.Builder status) throws IOException {
         ClusterImage base = Fixtures.image(Fixtures.inSync(1));
         ClusterImage image = new ClusterImage(
                 9,
@@ -42,7 +39,7 @@ class JobAgesTest {
                 TreePMap.empty(),
                 TreePMap.empty(),
                 0,
-                featureLevel,
+                FeatureLevel.LATEST,
                 Tables.EMPTY.apply(TableChanges.NONE.put(BackupCommands.TABLE, status.build())));
         return Fixtures.series(ClusterSamples.of(image, 9_000, 0)).stream()
                 .filter(line -> line.matches("(restore_drill|prune)_age.*"))

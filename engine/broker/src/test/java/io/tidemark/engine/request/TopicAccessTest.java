@@ -32,10 +32,10 @@ class TopicAccessTest {
     private final TopicAccess topics = new TopicAccess(TopicAccessTest::image, Authorizer.ALLOW_ALL);
 
     private static ClusterImage image() {
-        return image("orders", FeatureLevel.LATEST);
+        return image("orders");
     }
 
-    private static ClusterImage image(String name, int featureLevel) {
+    private static ClusterImage image(String name) {
         PartitionImage partition = new PartitionImage(
                 List.of(1),
                 List.of(),
@@ -62,20 +62,18 @@ class TopicAccessTest {
                 TreePMap.singleton(name, PRESENT),
                 TreePMap.empty(),
                 0,
-                featureLevel,
+                FeatureLevel.LATEST,
                 Tables.EMPTY);
     }
 
     @Test
-    void aUsersTopicWithTheNameOfTheTransactionTopicStaysUsableBelowItsLevel() {
+    void noUserChangesTheTransactionTopic() {
         PartitionRef state = new PartitionRef(TransactionTopic.NAME, ByteString.EMPTY, 0);
-        var before = new TopicAccess(() -> image(state.topic(), FeatureLevel.TRANSACTIONS - 1), Authorizer.ALLOW_ALL);
-        var after = new TopicAccess(() -> image(state.topic(), FeatureLevel.TRANSACTIONS), Authorizer.ALLOW_ALL);
+        var internal = new TopicAccess(() -> image(state.topic()), Authorizer.ALLOW_ALL);
 
         for (Permission change : List.of(Permission.TOPIC_WRITE, Permission.TOPIC_DELETE)) {
-            assertThat(before.resolve(RequestContext.LOCAL, change, state).key())
-                    .isNotNull();
-            assertThat(after.resolve(RequestContext.LOCAL, change, state).key()).isNull();
+            assertThat(internal.resolve(RequestContext.LOCAL, change, state).key())
+                    .isNull();
         }
     }
 

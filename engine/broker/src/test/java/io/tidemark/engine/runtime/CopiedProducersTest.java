@@ -45,7 +45,6 @@ class CopiedProducersTest {
     private final SteppedBroker broker;
     private int endOffset;
     private long index = 20;
-    private int featureLevel = FeatureLevel.LATEST;
 
     CopiedProducersTest(@TempDir Path directory) throws IOException {
         broker =
@@ -118,12 +117,8 @@ class CopiedProducersTest {
 
     @Test
     void aRetryIsStoredOnceIfItsBatchWasCopiedBeforeCopiesHadProducerState() {
-        featureLevel = FeatureLevel.FOLLOWING_CLIENTS - 1;
-        enter(
-                1,
-                TopicStatus.newBuilder().setState(TopicState.TOPIC_STATE_MIRROR).setOwner(OWNER));
+        importWithoutProducerState();
         copyNewProducers(2);
-        featureLevel = FeatureLevel.LATEST;
         promote();
 
         assertThat(write(1, 0, "copied").getBaseOffset()).isEqualTo(1);
@@ -139,11 +134,17 @@ class CopiedProducersTest {
         assertThat(write(5_000, 0, "new").getBaseOffset()).isEqualTo(100);
     }
 
-    private void copyBelowLevel11(int producers) {
-        featureLevel = FeatureLevel.FOLLOWING_CLIENTS - 1;
+    /** A restore leaves the log that a mirror did below feature level 11. */
+    private void importWithoutProducerState() {
         enter(
                 1,
-                TopicStatus.newBuilder().setState(TopicState.TOPIC_STATE_MIRROR).setOwner(OWNER));
+                TopicStatus.newBuilder()
+                        .setState(TopicState.TOPIC_STATE_RESTORING)
+                        .setOwner(OWNER));
+    }
+
+    private void copyBelowLevel11(int producers) {
+        importWithoutProducerState();
         copyNewProducers(producers);
         enter(2, TopicStatus.newBuilder().addForkOffsets(endOffset));
     }
@@ -205,7 +206,7 @@ class CopiedProducersTest {
                 image.topicIds(),
                 image.clusterConfigs(),
                 0,
-                featureLevel,
+                FeatureLevel.LATEST,
                 Tables.EMPTY));
     }
 

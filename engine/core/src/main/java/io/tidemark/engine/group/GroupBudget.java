@@ -25,7 +25,6 @@ public final class GroupBudget {
     private final Account pending;
     private final Account backlog;
     private String caller = "";
-    private boolean storesUsers;
 
     /** Decides how much of a limit one user may hold. */
     @FunctionalInterface
@@ -93,15 +92,6 @@ public final class GroupBudget {
         } finally {
             caller = "";
         }
-    }
-
-    /** From now on, the coordinators write each group's user to the log. For the group thread only. */
-    public void storeUsers() {
-        storesUsers = true;
-    }
-
-    boolean storesUsers() {
-        return storesUsers;
     }
 
     String caller() {

@@ -53,7 +53,6 @@ public final class GroupCoordinator {
     private int leaderEpoch;
     private boolean isLoaded;
     private boolean isWritable;
-    private boolean allowsMigration;
     /** The groups whose members a failed append may still change. */
     private Set<String> inDoubt = Collections.emptySortedSet();
 
@@ -113,11 +112,6 @@ public final class GroupCoordinator {
         return this;
     }
 
-    /** Every broker can coordinate a group that has both classic and KIP-848 members. */
-    public void allowMigration() {
-        allowsMigration = true;
-    }
-
     /** There is something else to read. */
     public void onTopics(GroupTopics changed, GroupTime time, Consumer<GroupEffect> out) {
         topics = changed;
@@ -168,7 +162,7 @@ public final class GroupCoordinator {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
             onKafkaHeartbeat(token, heartbeat, time, out);
-        } else if (allowsMigration && MixedGroups.handles(writes.decided().group(request.groupId()), request)) {
+        } else if (MixedGroups.handles(writes.decided().group(request.groupId()), request)) {
             onMixed(token, request, time, out);
         } else if (classic.handles(request)) {
             classic.onRequest(token, request, topics, time, out);
@@ -213,8 +207,7 @@ public final class GroupCoordinator {
         GroupDraft draft = writes.draft(request.groupId());
         Sessions.MemberKey member =
                 new Sessions.MemberKey(request.groupId(), request.caller().memberId());
-        boolean upgrades = allowsMigration
-                && request.caller().epoch() == 0
+        boolean upgrades = request.caller().epoch() == 0
                 && !draft.group().classic().members().isEmpty();
         Failed barred = upgrades
                 ? ProtocolMigration.upgrade(draft, request.caller(), settings.classic(), topics, time.wallMs())

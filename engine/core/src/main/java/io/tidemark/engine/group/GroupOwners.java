@@ -36,7 +36,7 @@ final class GroupOwners {
     @Nullable
     String userToStore(String groupId) {
         Charge charge = byGroup.get(groupId);
-        return charge == null || !budget.storesUsers() ? null : charge.user();
+        return charge == null ? null : charge.user();
     }
 
     /** Continues with the users that these groups have stored. */

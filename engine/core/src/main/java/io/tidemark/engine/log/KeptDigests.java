@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * only caches them. Thread-safe, and a reader does not wait for a save.
  */
 public final class KeptDigests {
-    /** The most digests that a log holds while its feature level does not allow it to save them. */
-    static final int UNSAVED_MAX = 10_000;
 
     private final Storage storage;
     private volatile SoftReference<DigestTable> cached = new SoftReference<>(null);
@@ -27,7 +25,6 @@ public final class KeptDigests {
     /** No digest lies at or above it. */
     private volatile long endOffset = Long.MAX_VALUE;
 
-    private volatile boolean maySave;
     private boolean closed;
 
     /** Where the table survives a restart. */
@@ -52,14 +49,9 @@ public final class KeptDigests {
         this.storage = storage;
     }
 
-    /** Allows saving from now on, because no older release will open the log. */
-    public void allowSaving() {
-        maySave = true;
-    }
-
     /** Whether {@link #save} has work to do. */
     public boolean needsSaving() {
-        return maySave && unsaved != null;
+        return unsaved != null;
     }
 
     /** The digests of the batches whose last offsets lie in a range. */
@@ -106,10 +98,10 @@ public final class KeptDigests {
         replace(table().with(sent));
     }
 
-    /** Saves the table if it has changed and may be saved. */
+    /** Saves the table if it has changed. */
     public synchronized void save() {
         DigestTable table = unsaved;
-        if (maySave && !closed && table != null && storage.save(table)) {
+        if (!closed && table != null && storage.save(table)) {
             unsaved = null;
         }
     }
@@ -121,9 +113,8 @@ public final class KeptDigests {
 
     private void replace(DigestTable next) throws IOException {
         if (!next.encoded().equals(table().encoded())) {
-            DigestTable table = maySave ? next : DigestTable.EMPTY.with(next.newest(UNSAVED_MAX));
-            unsaved = table;
-            cache(table);
+            unsaved = next;
+            cache(next);
         }
         save();
     }
@@ -137,10 +128,6 @@ public final class KeptDigests {
         DigestTable table = cached.get();
         if (table == null) {
             table = storage.load();
-            if (table.size() > 0) {
-                // Only a cluster that may save digests has any on disk.
-                allowSaving();
-            }
             cache(table);
         }
         return table;

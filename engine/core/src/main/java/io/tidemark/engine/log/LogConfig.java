@@ -7,19 +7,13 @@ package io.tidemark.engine.log;
  * @param segmentBytes size at which a segment is closed and the next begun, bytes
  * @param segmentMs age at which a segment is closed, milliseconds
  * @param maxBatchBytes largest batch, bytes
- * @param savesDigests whether the feature level allows the file of the log's {@link PartitionLog#digests}
  */
-public record LogConfig(long segmentBytes, long segmentMs, int maxBatchBytes, boolean savesDigests) {
+public record LogConfig(long segmentBytes, long segmentMs, int maxBatchBytes) {
     /** 1 GiB, 7 days, 1 MiB: Kafka's defaults. */
     public static final LogConfig DEFAULT = new LogConfig(1L << 30, 7L * 24 * 3600 * 1000, 1 << 20);
 
     /** The largest batch that the storage format holds, just under 256 MiB. */
     public static final int STORABLE_BATCH_BYTES = (256 << 20) - (64 << 10);
-
-    /** For a log that older releases may open. */
-    public LogConfig(long segmentBytes, long segmentMs, int maxBatchBytes) {
-        this(segmentBytes, segmentMs, maxBatchBytes, false);
-    }
 
     /**
      * Whether a segment is closed before a batch is appended to it.

@@ -74,7 +74,7 @@ public enum Metric {
     PRUNE_AGE_SECONDS(
             Section.CLUSTER,
             "tidemark_prune_age_seconds",
-            "Time since backup prune --record succeeded, or since 1970 if it never has; absent without a backup and below feature level 11"),
+            "Time since backup prune --record succeeded, or since 1970 if it never has; absent without a backup"),
 
     CONTROLLER_ACTIVE(
             Section.QUORUM, "tidemark_controller_active", "1 on the active controller, 0 on the other quorum nodes"),

@@ -50,7 +50,7 @@ final class Completeness {
     /** Starts a round if one is wanted and due. Returns whether followers must be sent a new floor. */
     boolean propose(long nowMs) {
         WriteAccess access = leadership.assignment().access();
-        if (nowMs > wantedUntilMs || nowMs < nextRoundMs || proposedMs > confirmedMs || !access.exactArrivals()) {
+        if (nowMs > wantedUntilMs || nowMs < nextRoundMs || proposedMs > confirmedMs) {
             return false;
         }
         long pastMs = log.arrivals().wallMs() - 1;

@@ -161,8 +161,7 @@ final class LeaderWrites {
     private void appendNext(ByteBuffer batch, long nowMs, Effects out) {
         RecordBatch.setBaseOffset(batch, log.nextOffset());
         RecordBatch.setLeaderEpoch(batch, leadership.leaderEpoch);
-        int flags = leadership.assignment().access().exactArrivals() ? ArrivalStamp.EXACT : 0;
-        log.append(batch, log.arrivals().stamp(flags), nowMs, out);
+        log.append(batch, log.arrivals().stamp(ArrivalStamp.EXACT), nowMs, out);
     }
 
     void await(ProduceInput input, long baseOffset, long endOffset, boolean duplicate, Effects out) {

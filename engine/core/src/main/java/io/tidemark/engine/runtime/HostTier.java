@@ -184,8 +184,7 @@ final class HostTier {
     /** A reader has met a lost object. Returns whether a follower has the offset, and so uploads it again. */
     boolean onUnreadable(String key, long offset, long nowMs) {
         deletion.repair().report(key, row, topic, nowMs);
-        return deletion.repair().isEnabled()
-                && core.followerStarts().values().stream().anyMatch(start -> start >= 0 && start <= offset);
+        return core.followerStarts().values().stream().anyMatch(start -> start >= 0 && start <= offset);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -82,8 +81,6 @@ final class ReplicaFetcher {
             return;
         }
         long nowMs = clock.monotonicMs();
-        // An earlier leader would drop such a follower from the ISR when its topic becomes flushed.
-        boolean mayWaitLong = image.get().featureLevel() >= FeatureLevel.IDLE_FETCHES;
         Map<Integer, List<PartitionFetch>> fetches = new TreeMap<>();
         Iterator<Map.Entry<PartitionKey, Effect.SendFetch>> gathered =
                 unsent.entrySet().iterator();
@@ -97,7 +94,7 @@ final class ReplicaFetcher {
                 continue;
             }
             lookAtMs.remove(key);
-            fetches.computeIfAbsent(mayWaitLong ? idle.onSend(key, next.getValue()) : 1, waits -> new ArrayList<>())
+            fetches.computeIfAbsent(idle.onSend(key, next.getValue()), waits -> new ArrayList<>())
                     .add(new PartitionFetch(key, next.getValue()));
             open.put(key, next.getValue().fetchId());
             gathered.remove();

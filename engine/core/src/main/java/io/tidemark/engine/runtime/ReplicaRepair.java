@@ -11,7 +11,6 @@ import io.tidemark.engine.tier.RepairPlan;
 import io.tidemark.engine.tier.TierAudit;
 import io.tidemark.engine.tier.TierException;
 import io.tidemark.engine.tier.TierKey;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
@@ -70,15 +69,11 @@ final class ReplicaRepair {
 
     /** Has the row name a lost object, so that every replica looks for its records. */
     void report(String key, TierRecord row, TopicImage topic, long nowMs) {
-        if (isEnabled() && !row.getMounted() && !key.equals(row.getSuspectKey()) && nowMs >= reportMs) {
+        if (!row.getMounted() && !key.equals(row.getSuspectKey()) && nowMs >= reportMs) {
             reportMs = nowMs + service.paceMs();
             TierChange change = addressed(TierChange.newBuilder().setSuspectKey(key), row, topic);
             service.commits().submit(change, false, outcome -> {});
         }
-    }
-
-    boolean isEnabled() {
-        return copy.image().get().featureLevel() >= FeatureLevel.REPAIRS_BY_REPLICAS;
     }
 
     /** Starts a search if one is due. */
@@ -93,7 +88,7 @@ final class ReplicaRepair {
         TierContent content = row.getContent();
         long startOffset = copy.log().logStartOffset();
         long endOffset = row.getClosed() || row.getMounted() ? 0 : copy.uploadableEndOffset(content);
-        if (!isEnabled() || endOffset <= Math.max(startOffset, content.getStartOffset())) {
+        if (endOffset <= Math.max(startOffset, content.getStartOffset())) {
             end(audit.suspectKey(), topic, nowMs);
             return;
         }

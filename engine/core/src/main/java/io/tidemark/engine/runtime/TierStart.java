@@ -5,7 +5,6 @@ import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.log.TierInputs;
 import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.engine.tier.TierPolicy;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
@@ -68,8 +67,7 @@ final class TierStart {
                 host.shard.wallMs(),
                 host.state().highWatermark());
         if (start > (row.getClosed() ? 0 : row.getContent().getStartOffset())) {
-            if (start > expiry.getEndOffset()
-                    && host.ports.image().get().featureLevel() >= FeatureLevel.TIER_EXPIRIES) {
+            if (start > expiry.getEndOffset()) {
                 expiry = policy.expiry(start);
             }
             raise(start, nowMs);

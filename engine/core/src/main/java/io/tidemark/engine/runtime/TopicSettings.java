@@ -8,7 +8,6 @@ import io.tidemark.metadata.control.Durability;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchPolicy;
 import io.tidemark.record.Compression;
@@ -52,8 +51,7 @@ public final class TopicSettings {
                         Math.min(segmentBytes, TopicConfigs.SEGMENT_MIN_BYTES),
                         number(topic, "internal.segment.bytes", segmentBytes)),
                 Math.min(number(topic, "segment.ms", defaults.segmentMs()), maxLagMs),
-                LogConfig.STORABLE_BATCH_BYTES,
-                image.get().featureLevel() >= FeatureLevel.BATCH_DIGESTS);
+                LogConfig.STORABLE_BATCH_BYTES);
     }
 
     /** The log settings for a topic that this node does not know. */
@@ -116,13 +114,12 @@ public final class TopicSettings {
         long beforeMaxMs = Long.MAX_VALUE;
         long afterMaxMs = Long.MAX_VALUE;
         if (!usesLogAppendTime(topic)) {
-            boolean hasDefault = fromKafkaClient && image.get().featureLevel() >= FeatureLevel.KAFKA_CONFIGS;
             String either = "message.timestamp.difference.max.ms";
             beforeMaxMs = number(topic, "message.timestamp.before.max.ms", number(topic, either, Long.MAX_VALUE));
             afterMaxMs = number(
                     topic,
                     "message.timestamp.after.max.ms",
-                    number(topic, either, hasDefault ? KAFKA_AFTER_MAX_MS : Long.MAX_VALUE));
+                    number(topic, either, fromKafkaClient ? KAFKA_AFTER_MAX_MS : Long.MAX_VALUE));
         }
         String codec = value(topic, "compression.type", "producer");
         return new BatchPolicy(

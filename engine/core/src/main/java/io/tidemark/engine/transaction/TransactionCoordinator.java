@@ -349,12 +349,7 @@ public final class TransactionCoordinator {
         }
     }
 
-    /** A user was refused for memory. The oldest of its ids expire early, if they are idle for the maximum timeout. */
-    public void makeRoom(String user, long wallMs) {
-        oldestIdle(user, wallMs).forEach(idle -> writes.put(idle.getKey(), null));
-    }
-
-    /** Like {@link #makeRoom}, but the ids are packed, and keep working until they expire. Needs feature level 10. */
+    /** A user was refused for memory. Its oldest idle ids are packed, and keep working until they expire. */
     public void pack(String user, long wallMs) {
         if (!writes.arePacksSettled()) {
             return;

@@ -30,7 +30,6 @@ final class CoordinatorRig {
     private GroupCoordinator coordinator;
     private Groups log = Groups.NONE;
     private List<GroupRecord> inFlight = List.of();
-    private boolean allowsMigration;
     private long nextId;
     private long nowMs = 1_000;
 
@@ -105,15 +104,7 @@ final class CoordinatorRig {
         inFlight = List.of();
         resign();
         coordinator = new GroupCoordinator(1, settings, topics, budget);
-        if (allowsMigration) {
-            coordinator.allowMigration();
-        }
         coordinator.onLoaded(log, now(), this::take);
-    }
-
-    void allowMigration() {
-        allowsMigration = true;
-        coordinator.allowMigration();
     }
 
     GroupCoordinator coordinator() {

@@ -120,7 +120,6 @@ class GroupBudgetTest {
     @Test
     void storedUsersKeepTheirOwnSharesAfterAFailoverAndLeaveWithTheirGroups() {
         CoordinatorRig shared = new CoordinatorRig(new GroupBudget(200_000, 2, FairShare::allows, Account.ALONE), 0);
-        shared.budget.storeUsers();
         createGroups(shared, "greedy", "a");
 
         shared.failOver(false);

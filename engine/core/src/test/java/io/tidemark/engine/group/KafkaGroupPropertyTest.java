@@ -59,7 +59,6 @@ class KafkaGroupPropertyTest {
     void consumersThatRestartWithTheOtherProtocolNeverShareAPartition() {
         for (int seed = 0; seed < SEEDS * 4; seed++) {
             CoordinatorRig rig = new CoordinatorRig();
-            rig.allowMigration();
             boolean isCooperative = seed % 4 != 0;
             List<ChangingClient> clients = IntStream.range(0, 4)
                     .mapToObj(i -> new ChangingClient(rig, i, isCooperative))

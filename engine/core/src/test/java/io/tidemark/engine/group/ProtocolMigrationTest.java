@@ -84,7 +84,6 @@ class ProtocolMigrationTest {
 
     @Test
     void aStaticMemberThatRestartsDuringARebalanceKeepsItsPartitionsInTheConversion() {
-        rig.allowMigration();
         KafkaGroupRequest.Join first = staticJoin("old");
         Joined old = (Joined) rig.call(first);
         Joined second = secondMemberBeside(old, first.member());
@@ -143,12 +142,6 @@ class ProtocolMigrationTest {
         assertThat(rig.group().hasMembers()).isFalse();
     }
 
-    @Test
-    void anOlderFeatureLevelKeepsTheProtocolsApart() {
-        rig.call(firstJoin("old"));
-        assertThat(rig.error(heartbeat(0))).isEqualTo(GroupError.INCONSISTENT_PROTOCOL);
-    }
-
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
     void thePolicyDecidesWhetherAGroupWithMembersUpgrades(boolean allowsUpgrade, boolean allowsDowngrade) {
@@ -187,7 +180,6 @@ class ProtocolMigrationTest {
 
     @Test
     void aRefusedUpgradeNamesTheMemberWithACustomAssignor() {
-        rig.allowMigration();
         Joined old = (Joined) rig.call(firstJoin("old"));
         ByteString withUserData = ByteString.fromHex("0001" + "00000000" + "00000001" + "ff");
         rig.call(new KafkaGroupRequest.Sync("g", identity(old), null, null, Map.of("old", withUserData)));
@@ -200,11 +192,9 @@ class ProtocolMigrationTest {
         rig = new CoordinatorRig(
                 new GroupBudget(1 << 24, 1, (held, used, capacity) -> true, Account.ALONE),
                 new ClassicSettings(1_000, 60_000, 0, allowsUpgrade, allowsDowngrade));
-        rig.allowMigration();
     }
 
     private Joined classicOwnerOfAll() {
-        rig.allowMigration();
         KafkaGroupRequest.Join join = firstJoin("old");
         Joined joined = (Joined) rig.call(join);
         rig.call(new KafkaGroupRequest.Sync(

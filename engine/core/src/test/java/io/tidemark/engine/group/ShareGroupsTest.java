@@ -121,7 +121,6 @@ class ShareGroupsTest {
 
     @Test
     void aShareGroupAndAConsumerGroupNeverShareAnId() {
-        rig.allowMigration();
         assertThat(rig.error(commit(5, -1, ShareStates.EMPTY))).isEqualTo(GroupError.NONE);
         KafkaGroupRequest.Identity outsider = new KafkaGroupRequest.Identity("", "", -1);
         Member member = new Member("", "", "", new TreeSet<>(Set.of("a")), 1, "", "", ByteString.EMPTY);

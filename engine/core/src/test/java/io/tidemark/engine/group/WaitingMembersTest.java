@@ -180,7 +180,6 @@ class WaitingMembersTest {
 
     @Test
     void aClassicMemberOfAConsumerGroupThatNeverSyncsIsRemoved() {
-        rig.allowMigration();
         rig.call(heartbeat(new Identity("c", "", 0), "none", new TreeSet<>()));
         Joined classic = (Joined) rig.call(consumer("old", SUBSCRIPTION, REBALANCE_MS));
         for (int elapsedMs = 0; elapsedMs < REBALANCE_MS; elapsedMs += 1_000) {
@@ -192,7 +191,6 @@ class WaitingMembersTest {
 
     @Test
     void aRefusedSyncDoesNotRenewTheSessionInAConsumerGroup() {
-        rig.allowMigration();
         rig.call(heartbeat(new Identity("c", "", 0), "none", new TreeSet<>()));
         Joined classic = (Joined) rig.call(consumer("old", SUBSCRIPTION, REBALANCE_MS));
         rig.pass(SESSION_MS - 1);

@@ -42,15 +42,6 @@ class KeptDigestsTest implements KeptDigests.Storage {
     }
 
     @Test
-    void aLogThatMayNotSaveHoldsOnlyTheNewest() throws IOException {
-        kept.add(table(1, LongStream.rangeClosed(0, KeptDigests.UNSAVED_MAX).toArray()));
-
-        assertThat(kept.between(0, Long.MAX_VALUE).size()).isEqualTo(KeptDigests.UNSAVED_MAX);
-        assertThat(kept.between(0, 1).size()).isZero();
-        assertThat(saved.size()).isZero();
-    }
-
-    @Test
     void bytesThatAreNoTableHoldNoDigest() {
         assertThat(table(1, 4, 2).size()).isZero();
         assertThat(DigestTable.of(table(1, 2, 4).encoded().limit(30)).size()).isZero();

@@ -32,13 +32,6 @@ class ArrivalTimeTest {
     }
 
     @Test
-    void belowTheFeatureLevelTimesAreApproximateAndFollowersGetNoFloor() {
-        node.assign(assigned());
-        assertThat(produce()).isEqualTo(ArrivalStamp.of(50_000, 0));
-        assertThat(read().arrivalFloorMs()).isZero();
-    }
-
-    @Test
     void completenessWaitsForEveryInSyncReplicaToAdoptTheFloor() {
         node.assign(assigned().mode(Mode.PRODUCE));
         assertThat(read().completeUntilMs()).isZero();

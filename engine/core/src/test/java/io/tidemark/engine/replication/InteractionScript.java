@@ -140,7 +140,7 @@ final class InteractionScript {
                 eligible,
                 registered,
                 Boolean.parseBoolean(metadata.getOrDefault("needs-lease", "false")),
-                WriteAccess.LEGACY,
+                WriteAccess.WRITABLE,
                 ids(metadata.getOrDefault("replicas", "1,2,3")),
                 false,
                 1,

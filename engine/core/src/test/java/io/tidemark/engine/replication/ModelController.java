@@ -160,7 +160,7 @@ final class ModelController {
                 lives.stream().filter(life -> !fenced.contains(life.brokerId())).toList(),
                 List.copyOf(lives),
                 true,
-                WriteAccess.LEGACY,
+                WriteAccess.WRITABLE,
                 replicas,
                 false,
                 1,

@@ -335,7 +335,7 @@ final class ReplicaFixture {
         private boolean isCompacted;
         private int lastUncleanLeaderEpoch = -1;
         private boolean predecessorServes;
-        private WriteAccess access = WriteAccess.LEGACY;
+        private WriteAccess access = WriteAccess.WRITABLE;
         private @Nullable List<ReplicaLife> eligible;
         private @Nullable List<ReplicaLife> registered;
 
@@ -372,17 +372,17 @@ final class ReplicaFixture {
 
         AssignmentBuilder truncation(long offset, int leaderEpoch) {
             access = new WriteAccess(
-                    WriteAccess.Mode.IMPORT, OWNER, true, new WriteAccess.Truncation(offset, leaderEpoch), 0, 0);
+                    WriteAccess.Mode.IMPORT, OWNER, new WriteAccess.Truncation(offset, leaderEpoch), 0, 0);
             return this;
         }
 
         AssignmentBuilder mode(WriteAccess.Mode mode) {
-            access = new WriteAccess(mode, OWNER, true, WriteAccess.Truncation.NONE, 0, 0);
+            access = new WriteAccess(mode, OWNER, WriteAccess.Truncation.NONE, 0, 0);
             return this;
         }
 
         AssignmentBuilder resumingAt(WriteAccess.Mode mode, long forkOffset, long resumeOffset) {
-            access = new WriteAccess(mode, OWNER, true, WriteAccess.Truncation.NONE, forkOffset, resumeOffset);
+            access = new WriteAccess(mode, OWNER, WriteAccess.Truncation.NONE, forkOffset, resumeOffset);
             return this;
         }
 

@@ -37,7 +37,7 @@ class StoredDigestsTest {
     StoredDigestsTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         this.store = ChronicleLogStore.open(directory, ProducerFold::new);
-        this.log = open(true);
+        this.log = open();
     }
 
     @AfterEach
@@ -50,7 +50,7 @@ class StoredDigestsTest {
     void theLastFiveBatchesKeepTheirDigestsWhenTheirSegmentIsDeleted() throws IOException {
         write(7, ArrivalStamp.EXACT);
         deleteAll();
-        restart(true);
+        restart();
 
         assertThat(files(".base")).hasSize(1);
         assertThat(digested()).containsExactly(2L, 3L, 4L, 5L, 6L);
@@ -73,12 +73,12 @@ class StoredDigestsTest {
         roll();
         log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 0, log.logEndOffset());
         log.discard();
-        restart(true);
+        restart();
         assertThat(log.compactedEndOffset()).isGreaterThanOrEqualTo(3);
         assertThat(digested()).containsExactly(0L, 1L, 2L);
 
         deleteAll();
-        restart(true);
+        restart();
         assertThat(digested()).containsExactly(0L, 1L, 2L);
     }
 
@@ -97,7 +97,7 @@ class StoredDigestsTest {
         write(3, ArrivalStamp.EXACT);
         roll();
         log.compact(policy, 0, log.logEndOffset());
-        restart(true);
+        restart();
 
         assertThat(digested()).containsExactly(0L, 1L, 2L);
     }
@@ -106,24 +106,10 @@ class StoredDigestsTest {
     void anImportedBatchHasNoDigest() throws IOException {
         write(2, ArrivalStamp.EXACT | ArrivalStamp.IMPORTED);
         deleteAll();
-        restart(true);
+        restart();
 
         assertThat(digested()).isEmpty();
         assertThat(files("digests")).isEmpty();
-    }
-
-    @Test
-    void theFileIsWrittenOnlyOnceTheFeatureLevelAllowsIt() throws IOException {
-        restart(false);
-        write(2, ArrivalStamp.EXACT);
-        deleteAll();
-        awaitDeletion();
-        assertThat(digested()).containsExactly(0L, 1L);
-        assertThat(files("digests")).isEmpty();
-
-        log.configure(config(true));
-        restart(true);
-        assertThat(digested()).containsExactly(0L, 1L);
     }
 
     @Test
@@ -135,7 +121,7 @@ class StoredDigestsTest {
         assertThat(digested()).containsExactly(0L, 1L);
 
         Files.delete(obstacle);
-        restart(true);
+        restart();
         assertThat(digested()).containsExactly(0L, 1L);
     }
 
@@ -143,9 +129,9 @@ class StoredDigestsTest {
     void aCorruptFileLosesTheDigestsButNotTheLog() throws IOException {
         write(2, ArrivalStamp.EXACT);
         deleteAll();
-        restart(true);
+        restart();
         Files.write(files("digests").get(0), new byte[70]);
-        restart(true);
+        restart();
 
         assertThat(digested()).isEmpty();
         assertThat(LogRecovery.producersOf(log, new ProducerFold()).size()).isOne();
@@ -193,18 +179,18 @@ class StoredDigestsTest {
         Polling.await().until(() -> files(".cq4").size() == 1);
     }
 
-    private void restart(boolean savesDigests) throws IOException {
+    private void restart() throws IOException {
         close();
         store = ChronicleLogStore.open(directory, ProducerFold::new);
-        log = open(savesDigests);
+        log = open();
     }
 
-    private PartitionLog open(boolean savesDigests) throws IOException {
-        return store.open("accounts", new UUID(1, 1), 0, config(savesDigests)).log();
+    private PartitionLog open() throws IOException {
+        return store.open("accounts", new UUID(1, 1), 0, config()).log();
     }
 
-    private static LogConfig config(boolean savesDigests) {
-        return new LogConfig(SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, savesDigests);
+    private static LogConfig config() {
+        return new LogConfig(SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20);
     }
 
     private List<Path> files(String suffix) {

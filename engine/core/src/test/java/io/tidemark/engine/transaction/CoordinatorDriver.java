@@ -208,12 +208,6 @@ final class CoordinatorDriver {
         }
     }
 
-    void makeRoom(String user) {
-        coordinator.makeRoom(user, wallMs);
-        pass(0);
-        settle();
-    }
-
     /** Starts packing. The records are in flight. */
     void pack(String user) {
         coordinator.pack(user, wallMs);

@@ -65,16 +65,18 @@ class TransactionBudgetTest {
     }
 
     @Test
-    void aRefusedUserLosesItsOwnOldestIdleIdsOnly() {
+    void onlyTheOldestIdleIdsOfARefusedUserArePacked() {
         start("oldest", "tenant");
         start("old", "greedy");
         driver.pass(1);
         long held = fill("greedy");
-        driver.makeRoom("greedy");
+        driver.pack("greedy");
+        driver.settle();
         assertThat(driver.stored().byId()).hasSize((int) held + 2);
 
         driver.pass(MAX_TIMEOUT_MS + 1);
-        driver.makeRoom("greedy");
+        driver.pack("greedy");
+        driver.settle();
 
         assertThat(driver.stored().byId())
                 .containsKeys("oldest", "greedy" + (held - 1))

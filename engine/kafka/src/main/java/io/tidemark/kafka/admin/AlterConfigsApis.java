@@ -10,7 +10,6 @@ import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.StoredLimits;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AlterConfigsRequest;
@@ -151,7 +150,7 @@ final class AlterConfigsApis {
                 throw Errors.INVALID_REQUEST.exception(change.name + " needs exactly one valid operation");
             } else if (change.operation == OpType.DELETE) {
                 // As in Kafka, deleting a config that cannot be set succeeds.
-                if (canHold(edit.target, name, image)
+                if (canHold(edit.target, name)
                         || (name.equals(Sites.PRIMARY_RACK) && !edit.target.isTopic() && overrides.containsKey(name))) {
                     request.addRemove(name);
                 }
@@ -170,7 +169,7 @@ final class AlterConfigsApis {
         if (edit.replacesAll) {
             // A tool written for Kafka must not reset configs that it cannot know, such as durability.
             overrides.keySet().stream()
-                    .filter(name -> canHold(edit.target, name, image) && !KafkaConfigs.isTidemarkOnly(name))
+                    .filter(name -> canHold(edit.target, name) && !KafkaConfigs.isTidemarkOnly(name))
                     .filter(name -> !named.contains(name))
                     .forEach(request::addRemove);
         }
@@ -195,16 +194,11 @@ final class AlterConfigsApis {
     }
 
     /** Whether the resource can have a config with this stored name. A single broker has only its throttles and limits. */
-    private static boolean canHold(ConfigTarget target, String name, ClusterImage image) {
-        if (image.featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
-            return !target.isOneBroker() && TopicConfigs.has(name);
-        }
+    private static boolean canHold(ConfigTarget target, String name) {
         boolean isRate = !target.isTopic()
                 && ReplicationThrottles.RATES.stream().anyMatch(rate -> name.equals(storedName(target, rate)));
         boolean isLimit = !target.isTopic()
-                && StoredLimits.ALL.stream()
-                        .anyMatch(limit -> image.featureLevel() >= StoredLimits.levelOf(limit)
-                                && name.equals(storedName(target, limit)));
+                && StoredLimits.ALL.stream().anyMatch(limit -> name.equals(storedName(target, limit)));
         return isRate || isLimit || (!target.isOneBroker() && KafkaTopicConfigs.isKnown(name));
     }
 

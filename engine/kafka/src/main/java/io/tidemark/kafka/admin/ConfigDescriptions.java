@@ -16,7 +16,6 @@ import io.tidemark.metadata.control.StoredLimits;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerListeners;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Sites;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ConfigEntry;
@@ -45,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 
 /** DescribeConfigs. A config's synonyms are its values at each level, starting with the one in force. */
 final class ConfigDescriptions {
-    private static final String NO_LIMIT = String.valueOf(Long.MAX_VALUE);
 
     private final BrokerContext broker;
     private final NodeValues explicit;
@@ -132,24 +130,19 @@ final class ConfigDescriptions {
         KafkaConfigs.keys()
                 .filter(key -> !KafkaConfigs.isTidemarkOnly(key.name()) || named.contains(key.name()))
                 .forEach(key -> putIfListed(configs, key, layered(key, overrides)));
-        // The built-in default adapts to the topic. Below the feature level, a higher value could not be written back.
+        // The built-in default adapts to the topic.
         DescribeConfigsResourceResult minimum =
                 Objects.requireNonNull(configs.get(TopicConfigs.MIN_IN_SYNC_REPLICAS.name()));
-        if (isDefault(minimum) || calls.image().featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
+        if (isDefault(minimum)) {
             minimum.setValue(String.valueOf(Math.min(replicaCount, Integer.parseInt(minimum.value()))));
         }
         return List.copyOf(configs.values());
     }
 
-    private void putIfListed(
+    private static void putIfListed(
             Map<String, DescribeConfigsResourceResult> configs,
             TopicConfigKey<?> key,
             DescribeConfigsResourceResult config) {
-        // Kafka's default limit applies from the feature level that can change it.
-        if (key.name().equals("message.timestamp.after.max.ms")
-                && calls.image().featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
-            config.setValue(NO_LIMIT).synonyms().get(0).setValue(NO_LIMIT);
-        }
         if (!KafkaConfigs.isUnlisted(key.name()) || !isDefault(config)) {
             configs.put(config.name(), config);
         }

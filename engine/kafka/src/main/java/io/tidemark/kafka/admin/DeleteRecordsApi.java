@@ -89,7 +89,7 @@ final class DeleteRecordsApi {
                 || partition < 0
                 || partition >= topic.partitions().size()) {
             return Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        } else if (TopicAccess.isInternal(path.image().get(), name)) {
+        } else if (TopicAccess.isInternal(name)) {
             return Errors.INVALID_TOPIC_EXCEPTION;
         }
         return settings.isOnlyCompacted(topic) ? Errors.POLICY_VIOLATION : Errors.NONE;

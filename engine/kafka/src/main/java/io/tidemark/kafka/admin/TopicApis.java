@@ -149,8 +149,7 @@ final class TopicApis {
         }
         ClusterCommand.CreateTopic resolved =
                 topics.withDefaults(creation(topic).build());
-        Map<String, String> stored = KafkaTopicConfigs.stored(
-                KafkaTopicConfigs.forCommand(resolved.configs(), calls.image().featureLevel()));
+        Map<String, String> stored = KafkaTopicConfigs.stored(KafkaTopicConfigs.forCommand(resolved.configs()));
         for (DescribeConfigsResourceResult config : configs.ofTopic(stored, resolved.replicationFactor(), List.of())) {
             result.configs()
                     .add(new CreatableTopicConfigs()

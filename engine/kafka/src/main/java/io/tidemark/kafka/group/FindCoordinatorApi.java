@@ -8,7 +8,6 @@ import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.KafkaErrors;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FindCoordinatorResponse;
 import io.tidemark.v1.FindTransactionCoordinatorRequest;
 import java.util.concurrent.CompletableFuture;
@@ -71,14 +70,6 @@ final class FindCoordinatorApi {
                             FindTransactionCoordinatorRequest.newBuilder()
                                     .setTransactionalId(transactionalId)
                                     .build());
-            if (response.getError() == ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL) {
-                // Older clients retry every other error until they time out.
-                return failed(
-                        call.version() >= BATCHED_VERSION
-                                ? Errors.UNSUPPORTED_VERSION
-                                : Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-                        response.getErrorMessage());
-            }
             return found(call, response.getCoordinator().getLeaderId(), "transactional id");
         } catch (RejectedRequestException rejected) {
             Refusal refusal = rejected.refusal();

@@ -5,14 +5,10 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
-import io.tidemark.metadata.image.FeatureLevel;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -22,22 +18,11 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /** The APIs that the listener serves, and ApiVersions, which lists them. Immutable. */
 final class ApiTable {
-    /** Listed only from the feature level of share groups, so that a client reports at once that it cannot use them. */
-    private static final Set<ApiKeys> SHARE_APIS = EnumSet.of(
-            ApiKeys.SHARE_GROUP_HEARTBEAT,
-            ApiKeys.SHARE_GROUP_DESCRIBE,
-            ApiKeys.SHARE_FETCH,
-            ApiKeys.SHARE_ACKNOWLEDGE,
-            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-            ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
 
-    private final IntSupplier featureLevel;
     private final SortedMap<Short, KafkaApi> apis = new TreeMap<>();
     private final ResponseErrors errors;
 
-    ApiTable(List<KafkaApi> served, EngineMetrics metrics, IntSupplier featureLevel) {
-        this.featureLevel = featureLevel;
+    ApiTable(List<KafkaApi> served, EngineMetrics metrics) {
         errors = new ResponseErrors(metrics);
         add(KafkaApi.of(ApiKeys.API_VERSIONS, 0, 4, ApiVersionsRequestData.class, this::versions));
         served.forEach(this::add);
@@ -71,11 +56,7 @@ final class ApiTable {
 
     ApiVersionsResponseData versions(Errors error) {
         ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(error.code());
-        int level = featureLevel.getAsInt();
         for (KafkaApi api : apis.values()) {
-            if (level < FeatureLevel.SHARE_GROUPS && SHARE_APIS.contains(api.key())) {
-                continue;
-            }
             // Older librdkafka stops compressing unless Produce is advertised from version 0. Kafka 4 does the same.
             short min = api.key() == ApiKeys.PRODUCE ? 0 : api.minVersion();
             response.apiKeys()
@@ -85,7 +66,7 @@ final class ApiTable {
                             .setMaxVersion(api.maxVersion()));
         }
         if (error == Errors.NONE) {
-            Features.describe(level, response);
+            Features.describe(response);
         }
         return response;
     }

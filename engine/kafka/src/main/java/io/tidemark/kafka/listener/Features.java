@@ -5,11 +5,9 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaApi;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
@@ -22,61 +20,58 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's features (KIP-584). They follow from the cluster's feature level, so UpdateFeatures can only confirm them. */
+/** Kafka's features (KIP-584). They are fixed, so UpdateFeatures can only confirm them. */
 final class Features {
     /** Later versions of UpdateFeatures have no result for each feature. */
     private static final int LAST_VERSION_WITH_RESULTS = 1;
 
     private static final List<Feature> ALL = List.of(
             // Tools derive Kafka's version from it. Level 25 is Kafka 4.0; later ones announce Streams groups.
-            new Feature("metadata.version", 25, 0, 0),
+            new Feature("metadata.version", 25),
             // The consumer protocol of KIP-848.
-            new Feature("group.version", 1, 0, 0),
-            new Feature("eligible.leader.replicas.version", 1, 0, 0),
+            new Feature("group.version", 1),
+            new Feature("eligible.leader.replicas.version", 1),
             // Every commit and abort raises the producer's epoch (KIP-890). Clients that ignore this use version 1.
-            new Feature("transaction.version", 2, FeatureLevel.TRANSACTIONS, 1),
+            new Feature("transaction.version", 2),
             // Share groups with dead-letter topics (KIP-1191).
-            new Feature("share.version", 2, FeatureLevel.SHARE_GROUPS, 2));
+            new Feature("share.version", 2));
 
-    /**
-     * @param since the cluster's feature level from which it is on
-     * @param epoch clients keep the features with the highest epoch, so a broker with an older image cannot take one back
-     */
-    private record Feature(String name, int level, int since, int epoch) {}
+    /** Clients keep the features with the highest epoch. */
+    private static final int EPOCH = 2;
+
+    private record Feature(String name, int level) {}
 
     private Features() {}
 
-    static void describe(int clusterLevel, ApiVersionsResponseData response) {
+    static void describe(ApiVersionsResponseData response) {
+        response.setFinalizedFeaturesEpoch(EPOCH);
         for (Feature feature : ALL) {
-            if (clusterLevel >= feature.since) {
-                short level = (short) feature.level;
-                response.setFinalizedFeaturesEpoch(Math.max(response.finalizedFeaturesEpoch(), feature.epoch));
-                response.supportedFeatures()
-                        .add(new SupportedFeatureKey()
-                                .setName(feature.name)
-                                .setMinVersion(level)
-                                .setMaxVersion(level));
-                response.finalizedFeatures()
-                        .add(new FinalizedFeatureKey()
-                                .setName(feature.name)
-                                .setMinVersionLevel(level)
-                                .setMaxVersionLevel(level));
-            }
+            short level = (short) feature.level;
+            response.supportedFeatures()
+                    .add(new SupportedFeatureKey()
+                            .setName(feature.name)
+                            .setMinVersion(level)
+                            .setMaxVersion(level));
+            response.finalizedFeatures()
+                    .add(new FinalizedFeatureKey()
+                            .setName(feature.name)
+                            .setMinVersionLevel(level)
+                            .setMaxVersionLevel(level));
         }
     }
 
-    static KafkaApi updateApi(Authorizer authorizer, IntSupplier clusterLevel) {
+    static KafkaApi updateApi(Authorizer authorizer) {
         return KafkaApi.of(ApiKeys.UPDATE_FEATURES, 0, 2, UpdateFeaturesRequestData.class, (call, request) -> {
             authorizer.require(call.context(), Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
-            return CompletableFuture.completedFuture(update(clusterLevel.getAsInt(), call.version(), request));
+            return CompletableFuture.completedFuture(update(call.version(), request));
         });
     }
 
     /** Succeeds only if every feature already has its requested level. As in Kafka, one refusal fails the whole request. */
-    static UpdateFeaturesResponseData update(int clusterLevel, int version, UpdateFeaturesRequestData request) {
+    static UpdateFeaturesResponseData update(int version, UpdateFeaturesRequestData request) {
         UpdateFeaturesResponseData response = new UpdateFeaturesResponseData().setErrorMessage(null);
         String problem = request.featureUpdates().stream()
-                .map(update -> problem(clusterLevel, update))
+                .map(Features::problem)
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);
@@ -92,7 +87,7 @@ final class Features {
         return response;
     }
 
-    private static @Nullable String problem(int clusterLevel, FeatureUpdateKey update) {
+    private static @Nullable String problem(FeatureUpdateKey update) {
         String name = Entries.boundedName(update.feature());
         Feature feature = ALL.stream()
                 .filter(known -> known.name.equals(name))
@@ -102,9 +97,6 @@ final class Features {
             return "cannot update " + name + ": the upgrade type " + update.upgradeType() + " is unknown";
         } else if (feature == null) {
             return "cannot update " + name + ": Tidemark has no such feature; describe the features for their names";
-        } else if (clusterLevel < feature.since) {
-            return "cannot update " + name + ": it comes with Tidemark's feature level " + feature.since
-                    + "; raise that with `tidemark features upgrade`";
         } else if (update.maxVersionLevel() != feature.level) {
             return "cannot set " + name + " to " + update.maxVersionLevel() + ": Tidemark supports only level "
                     + feature.level + ", which is in force";

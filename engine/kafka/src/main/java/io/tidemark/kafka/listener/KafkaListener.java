@@ -26,9 +26,7 @@ import java.util.function.Function;
 public final class KafkaListener implements KafkaProtocol {
     @Override
     public Function<Channel, ChannelHandler> open(BrokerContext broker, KafkaSettings settings) {
-        ApiTable table = new ApiTable(apis(broker, settings), broker.metrics(), () -> broker.metadata()
-                .image()
-                .featureLevel());
+        ApiTable table = new ApiTable(apis(broker, settings), broker.metrics());
         NodeMemory memory = broker.dataPath().memory();
         int frameBytes = Math.max(Math.max(FrameReader.ORDINARY_BYTES, 2 * settings.maxMessageBytes()), (int)
                 memory.limits().largeRequestBytes());
@@ -67,8 +65,7 @@ public final class KafkaListener implements KafkaProtocol {
         List<KafkaApi> apis = new ArrayList<>(DataApis.of(broker, settings, endpoints));
         apis.addAll(GroupApis.of(broker, endpoints));
         apis.addAll(AdminApis.of(broker, endpoints));
-        apis.add(Features.updateApi(
-                broker.dataPath().authorizer(), () -> broker.metadata().image().featureLevel()));
+        apis.add(Features.updateApi(broker.dataPath().authorizer()));
         if (broker.loops().logins() != null) {
             apis.addAll(KafkaLogin.apis());
         }

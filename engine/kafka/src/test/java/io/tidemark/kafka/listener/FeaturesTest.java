@@ -3,7 +3,6 @@ package io.tidemark.kafka.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.image.FeatureLevel;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
@@ -23,21 +22,14 @@ class FeaturesTest {
 
     @Test
     void anUpdateSucceedsOnlyForTheLevelThatIsDescribed() {
-        ApiVersionsResponseData latest = new ApiVersionsResponseData();
-        Features.describe(FeatureLevel.LATEST, latest);
-
-        for (int clusterLevel = FeatureLevel.FIRST; clusterLevel <= FeatureLevel.LATEST; clusterLevel++) {
-            ApiVersionsResponseData described = new ApiVersionsResponseData();
-            Features.describe(clusterLevel, described);
-            for (var feature : latest.finalizedFeatures()) {
-                var inForce = described.finalizedFeatures().find(feature.name());
-                for (int level = -1; level < 40; level++) {
-                    boolean isInForce = inForce != null && inForce.maxVersionLevel() == level;
-                    assertThat(Errors.forCode(Features.update(clusterLevel, 2, request(feature.name(), level))
-                                    .errorCode()))
-                            .as("%s=%d at feature level %d", feature.name(), level, clusterLevel)
-                            .isEqualTo(isInForce ? Errors.NONE : Errors.INVALID_UPDATE_VERSION);
-                }
+        ApiVersionsResponseData described = new ApiVersionsResponseData();
+        Features.describe(described);
+        for (var feature : described.finalizedFeatures()) {
+            for (int level = -1; level < 40; level++) {
+                assertThat(Errors.forCode(Features.update(2, request(feature.name(), level))
+                                .errorCode()))
+                        .as("%s=%d", feature.name(), level)
+                        .isEqualTo(feature.maxVersionLevel() == level ? Errors.NONE : Errors.INVALID_UPDATE_VERSION);
             }
         }
     }
@@ -45,10 +37,9 @@ class FeaturesTest {
     @Test
     void oneRefusalLeavesNoFeatureConfirmed() {
         UpdateFeaturesRequestData request = request("group.version", 1);
-        assertThat(Features.update(FeatureLevel.LATEST, 1, request).results()).hasSize(1);
+        assertThat(Features.update(1, request).results()).hasSize(1);
 
-        UpdateFeaturesResponseData refused =
-                Features.update(FeatureLevel.LATEST, 1, with(request, "streams.version", 1));
+        UpdateFeaturesResponseData refused = Features.update(1, with(request, "streams.version", 1));
 
         assertThat(refused.errorCode()).isEqualTo(Errors.INVALID_UPDATE_VERSION.code());
         assertThat(refused.errorMessage()).contains("streams.version");

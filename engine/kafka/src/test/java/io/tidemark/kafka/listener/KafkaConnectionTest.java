@@ -27,7 +27,6 @@ import io.tidemark.engine.transport.connection.ReadTurn;
 import io.tidemark.engine.transport.connection.WorkTurn;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,8 +66,7 @@ class KafkaConnectionTest {
             List.of(
                     KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
                     KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)),
-            new EngineMetrics(new SimpleMeterRegistry()),
-            () -> FeatureLevel.TRANSACTIONS);
+            new EngineMetrics(new SimpleMeterRegistry()));
 
     private int throttleMs;
     private int requestDelayMs;

@@ -25,7 +25,6 @@ import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.login.WaitingConnections;
 import io.tidemark.kafka.api.KafkaApi;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ScramMechanism;
 import io.tidemark.v1.ScramVerifier;
@@ -47,8 +46,7 @@ class KafkaLoginTest {
     private final ApiTable apis = new ApiTable(
             List.of(KafkaApi.of(
                     ApiKeys.PRODUCE, 3, 11, ApiMessage.class, (call, request) -> new CompletableFuture<>())),
-            new EngineMetrics(new SimpleMeterRegistry()),
-            () -> FeatureLevel.TRANSACTIONS);
+            new EngineMetrics(new SimpleMeterRegistry()));
 
     private static final class NoUsers implements Users, LoginEvents {
         @Override

@@ -10,7 +10,6 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.InspectedSource;
 import io.tidemark.mirror.source.MirrorSource;
@@ -52,10 +51,6 @@ final class AccessFollower {
         if (!AccessSync.isEnabled(access)) {
             return;
         }
-        Links.require(
-                target.image().featureLevel() >= FeatureLevel.STANDBY_ACCESS,
-                "copying users, quotas or all ACLs requires feature level " + FeatureLevel.STANDBY_ACCESS
-                        + "; run `tidemark features upgrade` first");
         target.requireAclSync();
         Links.require(
                 !access.getPasswords() || authorizer(target).mode() != AUTHORIZATION_MODE_OFF,

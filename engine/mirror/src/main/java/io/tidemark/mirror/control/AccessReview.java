@@ -61,7 +61,7 @@ final class AccessReview {
     }
 
     /** Adds the findings to the request. Throws {@link LinkException} if the old source cannot be read. */
-    ReverseMirrorRequest addTo(ReverseMirrorRequest request, SourceControl control) {
+    ReverseMirrorRequest addTo(ReverseMirrorRequest request) {
         if (!link.getSpec().getSyncAcls() && !hasCopiedUsers()) {
             return request;
         }
@@ -71,7 +71,7 @@ final class AccessReview {
             }
             WithheldAccess withheld = new WithheldAccess(image, link);
             ReverseMirrorRequest.Builder complete = request.toBuilder();
-            compare(withheld).addTo(complete.getLinkBuilder(), control.featureLevel(), withheld);
+            compare(withheld).addTo(complete.getLinkBuilder(), withheld);
             return complete.build();
         } catch (SourceException failure) {
             throw new LinkException("the reversed link could undo revocations, because the old source's users and ACLs"

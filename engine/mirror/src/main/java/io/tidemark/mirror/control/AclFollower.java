@@ -7,7 +7,6 @@ import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.mirror.source.InspectedSource;
@@ -156,7 +155,7 @@ final class AclFollower {
                 .rows(MirrorLinks.REPORTS)
                 .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance())
                 .getAccessCopiedMs();
-        if (target.image().featureLevel() >= FeatureLevel.KEPT_REVOCATIONS && Math.abs(readMs - storedMs) >= DATE_MS) {
+        if (Math.abs(readMs - storedMs) >= DATE_MS) {
             report.setAccessCopiedMs(readMs);
         }
     }

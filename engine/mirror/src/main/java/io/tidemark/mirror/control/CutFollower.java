@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Uuids;
@@ -107,7 +106,6 @@ final class CutFollower implements AutoCloseable {
     boolean isAboutToSupplyOffsets(MirrorLink link, List<MirrorPartitionStatus> partitions) {
         return link.getPhase() == MIRROR_PHASE_MIRRORING
                 && problem.isEmpty()
-                && target.image().featureLevel() >= FeatureLevel.TRANSACTIONS
                 && partitions.stream().anyMatch(MirrorPartitionStatus::getHasTransactions);
     }
 
@@ -230,7 +228,7 @@ final class CutFollower implements AutoCloseable {
         }
         move(
                 link,
-                CutEnds.addTo(MirrorCut.newBuilder().setName(name).setTimeMs(timeMs), image, mirror)
+                CutEnds.addTo(MirrorCut.newBuilder().setName(name).setTimeMs(timeMs), mirror)
                         .addAllOffsets(changes(stored, due, sync, mirror))
                         .setOffsetsProblem(problem.isEmpty() ? unread : problem)
                         .build(),

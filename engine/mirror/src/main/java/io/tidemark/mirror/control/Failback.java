@@ -9,7 +9,6 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.KeptTail;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ListReaders;
 import io.tidemark.mirror.sync.switches.SwitchRequest.MarkSurvivors;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadCleanupPolicy;
-import io.tidemark.mirror.sync.switches.SwitchRequest.ReadFeatureLevel;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadForks;
 import io.tidemark.mirror.sync.switches.SwitchRequest.Readers;
 import io.tidemark.mirror.sync.switches.SwitchedTopics;
@@ -61,7 +60,6 @@ final class Failback implements AutoCloseable {
 
     SwitchCalls calls() {
         return new SwitchCalls(target)
-                .on(ReadFeatureLevel.class, read -> control.get().featureLevel())
                 .on(CheckTruncation.class, check -> control.get().truncationDenial(check.topics()))
                 .on(
                         ListReaders.class,

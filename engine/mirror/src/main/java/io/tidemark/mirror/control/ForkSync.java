@@ -1,20 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.v1.LogFork;
-import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.warning.Names;
-import io.tidemark.warning.WarningCode;
 import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -56,13 +50,11 @@ final class ForkSync {
                 && OffsetGaps.merged(copy.getGapsList(), history.getGapsList()).equals(copy.getGapsList());
     }
 
-    /** The forks and gaps of a source topic's status that a cluster at this feature level can store, and nothing else. */
-    static TopicStatus storable(TopicStatus source, int featureLevel) {
+    /** The forks and gaps of a source topic's status that a copy can store, and nothing else. */
+    static TopicStatus storable(TopicStatus source) {
         TopicStatus.Builder history = TopicStatus.newBuilder();
-        if (featureLevel >= FeatureLevel.FOLLOWING_CLIENTS) {
-            history.addAllForks(newestThatFit(source.getForksList()));
-        }
-        if (featureLevel >= FeatureLevel.OFFSET_GAPS && OffsetGaps.isValid(source.getGapsList())) {
+        history.addAllForks(newestThatFit(source.getForksList()));
+        if (OffsetGaps.isValid(source.getGapsList())) {
             history.addAllGaps(OffsetGaps.merged(List.of(), source.getGapsList()));
         }
         return history.build();
@@ -76,21 +68,5 @@ final class ForkSync {
             bytes += forks.get(--first).getSerializedSize();
         }
         return forks.subList(first, forks.size());
-    }
-
-    /** The warning for a standby whose feature level is too low to take over the offset gaps of these topics. */
-    static List<PlanWarning> lostGaps(Collection<TopicImage> topics, int standbyLevel) {
-        List<String> names = topics.stream()
-                .filter(topic -> topic.status().getGapsCount() > 0)
-                .map(TopicImage::name)
-                .toList();
-        return names.isEmpty() || standbyLevel >= FeatureLevel.OFFSET_GAPS
-                ? List.of()
-                : List.of(WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
-                        names,
-                        "Below feature level " + FeatureLevel.OFFSET_GAPS + ", the source ignores the offset gaps of "
-                                + Names.brief(names)
-                                + ". Raise its level before writes move there, or delete the state.dir"
-                                + " of each Kafka Streams instance that has not run on this cluster."));
     }
 }

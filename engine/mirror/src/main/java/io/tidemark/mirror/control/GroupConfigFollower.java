@@ -7,7 +7,6 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.command.AlterGroupConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.InspectedSource;
@@ -52,13 +51,6 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
             sync.problems().entrySet().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
                     .forEach(problem -> report.addProblems(problem(problem.getKey(), problem.getValue())));
-            if (!sync.changes().isEmpty() && target.image().featureLevel() < FeatureLevel.GROUP_CONFIGS) {
-                report.addProblems(problem(
-                        SUBJECT,
-                        "not copied below feature level " + FeatureLevel.GROUP_CONFIGS
-                                + "; run `tidemark features upgrade`"));
-                return true;
-            }
             sync.changes().stream().limit(CHANGES_PER_SYNC).forEach(change -> apply(link, change));
             return sync.changes().size() <= CHANGES_PER_SYNC;
         } catch (SourceException | LinkException | TidemarkException failure) {

@@ -240,8 +240,7 @@ final class GroupFollower {
         }
         try {
             DescribeGroupResponse local = target.describeGroup(groupId);
-            String obstacle =
-                    GroupTypes.obstacle(read.offsets(), local, target.image().featureLevel());
+            String obstacle = GroupTypes.obstacle(read.offsets(), local);
             if (!obstacle.isEmpty()) {
                 return failed(groupId, obstacle);
             }

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.LinkFilter;
@@ -37,9 +36,6 @@ final class KeptNames {
     /** The commands that bring the stored names up to date, also those of the {@link SourceWriters}. */
     static List<ChangeMirror.Builder> changes(ClusterImage image, MirrorLink link, List<SourceTopic> topics) {
         List<ChangeMirror.Builder> changes = new ArrayList<>();
-        if (image.featureLevel() < FeatureLevel.OWNED_NAMES) {
-            return changes;
-        }
         String linkName = link.getSpec().getName();
         Map<String, String> missing = of(image.clusterId(), link, topics);
         List<String> gone = new ArrayList<>();

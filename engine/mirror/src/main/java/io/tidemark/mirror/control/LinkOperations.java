@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
@@ -13,7 +12,6 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
@@ -76,19 +74,7 @@ final class LinkOperations {
     MirrorDescription create(MirrorSpec spec) {
         Links.validate(spec);
         ClusterImage image = target.image();
-        if (image.featureLevel() < FeatureLevel.TOPIC_STATES) {
-            throw new LinkException(
-                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "mirroring requires feature level " + FeatureLevel.TOPIC_STATES
-                            + "; run `tidemark features upgrade` first");
-        }
-        if (Links.excludes(spec)) {
-            Links.requireOperations(image, "an exclude filter");
-        }
         AccessFollower.requireSupport(target, spec.getAccess());
-        if (spec.getRedirectClients()) {
-            requireRedirects(image);
-        }
         MirrorLink present = image.rows(MirrorLinks.TABLE).get(spec.getName());
         if (present != null) {
             Links.require(
@@ -129,15 +115,6 @@ final class LinkOperations {
                     .setReport(MirrorReport.newBuilder().addAllProblems(clashes)));
         }
         return summary(spec.getName());
-    }
-
-    static void requireRedirects(ClusterImage image) {
-        if (image.featureLevel() < FeatureLevel.FOLLOWING_CLIENTS) {
-            throw new LinkException(
-                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "redirecting clients requires feature level " + FeatureLevel.FOLLOWING_CLIENTS
-                            + "; run `tidemark features upgrade` first");
-        }
     }
 
     List<MirrorDescription> list() {
@@ -195,9 +172,6 @@ final class LinkOperations {
             return split(image, link, request.getSplit());
         }
         AccessFollower.requireSupport(target, request.getAccess());
-        if (request.hasRedirectClients()) {
-            requireRedirects(image);
-        }
         ChangeMirror.Builder change = new LinkEdit(image, link).alter(request);
         if (request.hasSource()) {
             try (MirrorSource source = MirrorSource.open(target.resolve(request.getSource(), link.getSpec()))) {

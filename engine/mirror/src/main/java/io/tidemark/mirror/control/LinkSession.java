@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.engine.runtime.NamedThreads;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.FormerChains;
 import io.tidemark.mirror.sync.LinkStep;
@@ -156,8 +155,7 @@ final class LinkSession implements AutoCloseable {
                 .on(ReadSealedEnds.class, read -> control().sealedEnds(read.topics()))
                 .on(ReadOpenEnds.class, read -> openEnds(read.topics()))
                 .on(FindCounterpart.class, find -> control().counterpart(link))
-                .on(ReviewAccess.class, review -> new AccessReview(target, source, link)
-                        .addTo(review.reversal(), control()))
+                .on(ReviewAccess.class, review -> new AccessReview(target, source, link).addTo(review.reversal()))
                 .on(Reverse.class, reverse -> control().reverse(retractions.complete(link, reverse.reversal())))
                 .on(AwaitReversal.class, await -> ReversalCheck.await(target, control(), link, await.reversed()));
     }
@@ -188,7 +186,6 @@ final class LinkSession implements AutoCloseable {
         if (Links.controlsSource(link)) {
             var sourceTopics =
                     sync.followed().stream().map(TopicSync.Pair::source).toList();
-            receipts.setHidesRetractions(target.image().featureLevel() >= FeatureLevel.RETRACTIONS);
             control()
                     .record(receipts.due(
                             sourceTopics,

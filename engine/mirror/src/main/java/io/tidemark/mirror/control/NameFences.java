@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.mirror.sync.LinkException;
@@ -34,12 +32,6 @@ final class NameFences {
 
     /** Applies the request of another cluster's link. */
     void accept(MirrorNameFence fence) {
-        if (target.image().featureLevel() < FeatureLevel.OWNED_NAMES) {
-            throw new LinkException(
-                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "reserving names requires feature level " + FeatureLevel.OWNED_NAMES
-                            + "; run `tidemark features upgrade` first");
-        }
         requireForeignLink(
                 target.image(),
                 fence.getClusterId(),
@@ -57,12 +49,6 @@ final class NameFences {
 
     /** Keeps a name free for a topic that another cluster is about to create. */
     void accept(MirrorNameClaim claim) {
-        if (target.image().featureLevel() < FeatureLevel.NAME_CLAIMS) {
-            throw new LinkException(
-                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "claiming a name requires feature level " + FeatureLevel.NAME_CLAIMS
-                            + "; run `tidemark features upgrade` first");
-        }
         Links.require(
                 !claim.getClusterId().isBlank()
                         && claim.getClusterId().length() <= ID_MAX_CHARS

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.InspectedSource;
 import io.tidemark.mirror.source.Inventory;
@@ -55,9 +54,7 @@ final class OmissionSurvey {
 
     /** Finds the topics that came and went. It runs with every synchronization, because a failover's result depends on them. */
     void findUnseen(MirrorLink link) {
-        if (isStored(target.image())) {
-            unseen = unseen(target.image(), link, source);
-        }
+        unseen = unseen(target.image(), link, source);
     }
 
     /** Takes what the link leaves out of the users that it selects. A change makes a survey due. */
@@ -70,8 +67,7 @@ final class OmissionSurvey {
 
     /** Surveys the source if that is due. */
     void refresh(MirrorLink link, Collection<String> omittedConfigs) {
-        if (!isStored(target.image())
-                || (link.getSpec().equals(surveyed) && target.broker().clock().monotonicMs() < dueMs)) {
+        if (link.getSpec().equals(surveyed) && target.broker().clock().monotonicMs() < dueMs) {
             return;
         }
         latest = Stream.concat(
@@ -85,7 +81,7 @@ final class OmissionSurvey {
 
     /** Puts the last result into a report. A step that fails keeps it, because a failover needs it when the source is gone. */
     void addTo(MirrorReport.Builder report, MirrorLink link) {
-        if (MirrorLinks.isFollowing(link) && isStored(target.image())) {
+        if (MirrorLinks.isFollowing(link)) {
             TopicLifetimes topics = Objects.requireNonNullElseGet(
                     unseen, () -> report(target.image(), link).getUnseen());
             report.clearOmissions().clearUnseen().addAllOmissions(known(link));
@@ -162,9 +158,5 @@ final class OmissionSurvey {
     private static MirrorReport report(ClusterImage image, MirrorLink link) {
         return image.rows(MirrorLinks.REPORTS)
                 .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance());
-    }
-
-    private static boolean isStored(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.MIRROR_OMISSIONS;
     }
 }

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
@@ -32,9 +31,7 @@ final class PausedLink implements Runnable {
     }
 
     static boolean isNeeded(ClusterImage image, MirrorLink link) {
-        return MirrorLinks.isFollowing(link)
-                && LinkStep.of(image, link) == LinkStep.IDLE
-                && image.featureLevel() >= FeatureLevel.OWNED_NAMES;
+        return MirrorLinks.isFollowing(link) && LinkStep.of(image, link) == LinkStep.IDLE;
     }
 
     /** Ends the loop after the current listing. */

@@ -5,7 +5,6 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
 
 import io.tidemark.client.TidemarkException;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
@@ -54,11 +53,6 @@ final class RedirectSender {
     private static List<MirrorProblem> send(SourceControl source, MirrorLink link, MirrorRedirect redirect) {
         source.requireSource(link);
         try {
-            // An older source would ignore the field, and alter its own link of that name.
-            if (source.featureLevel() < FeatureLevel.FOLLOWING_CLIENTS) {
-                return List.of(Redirects.problem("the source needs feature level " + FeatureLevel.FOLLOWING_CLIENTS
-                        + "; upgrade it, and run `tidemark features upgrade` there"));
-            }
             return source
                     .admin()
                     .mirrors()

@@ -85,7 +85,6 @@ final class Redirects {
     }
 
     private void validate(MirrorRedirect wanted) {
-        LinkOperations.requireRedirects(target.image());
         NameFences.requireForeignLink(
                 target.image(),
                 wanted.getClusterId(),

@@ -7,9 +7,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.Retractions;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
@@ -23,7 +20,6 @@ import io.tidemark.mirror.sync.switches.SwitchedTopics;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.ReverseMirrorRequest;
-import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.warning.MirrorWarnings;
 import io.tidemark.warning.Names;
@@ -122,40 +118,6 @@ final class SourceCheck {
                                 omission.getSubject(), omission.getSubject() + ": " + omission.getMessage())));
     }
 
-    /** Release 0.3.0 and its predecessors neither follow nor rename a topic whose name begins with two underscores. */
-    private void checkUnderscores(SourceControl control, SwitchedTopics topics, ReverseMirrorRequest preview) {
-        List<String> names = topics.affected().stream()
-                .map(TopicDescription::getName)
-                .filter(name -> name.startsWith("__"))
-                .toList();
-        if (names.isEmpty() || control.featureLevel() >= FeatureLevel.MIRROR_OMISSIONS) {
-            return;
-        }
-        String need = Names.brief(names) + " needs feature level " + FeatureLevel.MIRROR_OMISSIONS
-                + " on the source; upgrade its nodes and run `tidemark features upgrade` there";
-        Links.require(
-                preview.getTopicsList().stream()
-                        .noneMatch(topic -> topic.getNewName().startsWith("__")),
-                "reversing the link for " + need);
-        MirrorWarnings.add(
-                plan,
-                WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
-                        names, "The reversed link may not follow every topic. Following " + need + "."));
-    }
-
-    /** A rename frees a name until the reversed link creates the copy, and only the source's quorum can keep it meanwhile. */
-    private void warnOfFreedNames(SourceControl control, ReverseMirrorRequest preview) {
-        if (preview.getTopicsList().stream().anyMatch(TopicAlteration::hasNewName)
-                && control.featureLevel() < FeatureLevel.OWNED_NAMES) {
-            MirrorWarnings.add(
-                    plan,
-                    WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
-                            "Stop the old source's clients first. Below feature level " + FeatureLevel.OWNED_NAMES
-                                    + " they can create a renamed topic again there and write to it, and release 0.3.0 does so"
-                                    + " automatically for a Kafka producer that retries."));
-        }
-    }
-
     /** These configs follow the active cluster, which lacks a change that the old source made during the outage. */
     private void warnOfDurability(SwitchedTopics topics) {
         List<String> differences = topics.copied().stream()
@@ -174,33 +136,12 @@ final class SourceCheck {
         }
     }
 
-    /** An old source of release 0.4.0 cannot report that itself. */
-    private void warnOfRetractions(SourceControl control) {
-        List<String> names = Links.topicsOf(image, link).stream()
-                .filter(topic -> Retractions.of(image, topic.topicId()).stream().anyMatch(row -> !row.getReinstated()))
-                .map(TopicImage::name)
-                .toList();
-        if (!names.isEmpty() && control.featureLevel() < FeatureLevel.RETRACTIONS) {
-            MirrorWarnings.add(
-                    plan,
-                    WarningCode.RETRACTIONS_DIFFER.of(
-                            names,
-                            "The old source will show the retracted records of " + Names.brief(names)
-                                    + " until it has feature level " + FeatureLevel.RETRACTIONS
-                                    + ". Upgrade it first."));
-        }
-    }
-
     private void warnOfReversedLink(SourceControl control) {
         if (link.getSpec().hasAccess()) {
             MirrorWarnings.add(
                     plan,
-                    control.featureLevel() < FeatureLevel.STANDBY_ACCESS
-                            ? WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
-                                    "The reversed link copies no users, quotas or ACLs of users while the source is below feature level "
-                                            + FeatureLevel.STANDBY_ACCESS + ".")
-                            : WarningCode.ACCESS_COPIED_BACK.of(
-                                    "The reversed link copies the selected users back, with the changes and deletions made here."));
+                    WarningCode.ACCESS_COPIED_BACK.of(
+                            "The reversed link copies the selected users back, with the changes and deletions made here."));
         }
         String unreachable = control.checkReversal(
                 new Reversal(image, link, List.of()).request().getLink());
@@ -210,26 +151,15 @@ final class SourceCheck {
                     WarningCode.REVERSED_LINK_UNREACHABLE.of(
                             "The reversed link will not copy, because the source cannot read this cluster. Pass --reverse-source, or give its brokers a file for this cluster in mirror.credentials.dir. "
                                     + unreachable));
-        } else if (target.broker().loops().tls() != null && control.featureLevel() < FeatureLevel.MIRROR_OMISSIONS) {
-            // Such a source may be too old to check.
-            MirrorWarnings.add(
-                    plan,
-                    WarningCode.REVERSED_LINK_UNREACHABLE.of(
-                            "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir"));
         }
     }
 
     private void checkReversal(MirrorSource source, SourceControl control, SwitchedTopics topics) {
-        Links.require(
-                !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
-                "the reversed link has exclude filters, which need feature level " + FeatureLevel.MIRROR_OPERATIONS
-                        + " on the source; run `tidemark features upgrade` there");
-        warnOfRetractions(control);
         warnOfReversedLink(control);
         ReverseMirrorRequest preview =
                 Failback.preview(target, control, link, topics, control.stableEnds(topics.affected()));
         if (failback) {
-            preview = new AccessReview(target, source, link).addTo(preview, control);
+            preview = new AccessReview(target, source, link).addTo(preview);
             warnOfDurability(topics);
         }
         Links.require(
@@ -241,9 +171,6 @@ final class SourceCheck {
                                 + " store so many; compare both clusters with `tidemark user list` and `tidemark acl list`,"
                                 + " and repeat the changes here"
                         : "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
-        checkUnderscores(control, topics, preview);
-        warnOfFreedNames(control, preview);
-        MirrorWarnings.add(plan, ForkSync.lostGaps(Links.topicsOf(image, link), control.featureLevel()));
         if (failback) {
             MirrorWarnings.add(
                     plan.addAllTails(preview.getLink().getTailsList()), MirrorWarnings.ofReversal(preview.getLink()));

@@ -22,7 +22,6 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.switches.Announcements;
@@ -133,7 +132,7 @@ final class SourceControl implements AutoCloseable {
     /**
      * Fails before anything becomes read-only if the source would refuse the reversal at the end.
      *
-     * @return why the reversed link could not copy yet; empty if it could, or if the source is too old to check
+     * @return why the reversed link could not copy yet; empty if it could
      */
     String checkReversal(MirrorLink reversed) {
         try {
@@ -153,7 +152,7 @@ final class SourceControl implements AutoCloseable {
 
     /**
      * Sets or lifts the fence on the names that the link selects, and returns whether the source has stored that. A source
-     * that is too old or denies the request is asked again after a while.
+     * that denies the request is asked again after a while.
      */
     boolean setNameFence(TargetCluster target, MirrorLink link, boolean active) {
         long nowMs = target.broker().clock().monotonicMs();
@@ -171,7 +170,7 @@ final class SourceControl implements AutoCloseable {
     private boolean sendNameFence(TargetCluster target, MirrorLink link, boolean active) {
         requireSource(link);
         // A drill's link would leave a row behind each time.
-        if (DrillTopics.isDrillTopic(link.getSpec().getName()) || featureLevel() < FeatureLevel.OWNED_NAMES) {
+        if (DrillTopics.isDrillTopic(link.getSpec().getName())) {
             return false;
         }
         try {
@@ -194,12 +193,9 @@ final class SourceControl implements AutoCloseable {
         }
     }
 
-    /** Keeps the source from creating a topic for a while, and returns false if it has done so already. An old source is not asked. */
+    /** Keeps the source from creating a topic for a while, and returns false if it has done so already. */
     boolean claimName(TargetCluster target, MirrorLink link, String name) {
         requireSource(link);
-        if (featureLevel() < FeatureLevel.NAME_CLAIMS) {
-            return true;
-        }
         try {
             admin.mirrors()
                     .alter(AlterMirrorRequest.newBuilder()
@@ -383,10 +379,6 @@ final class SourceControl implements AutoCloseable {
                 default -> throw refused;
             };
         }
-    }
-
-    int featureLevel() {
-        return admin.describeQuorum().getFeatureLevel();
     }
 
     /** The source's own link of the same name. */

@@ -8,7 +8,6 @@ import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.metadata.image.StayingNames;
@@ -78,7 +77,7 @@ final class SourceVeto implements AutoCloseable {
                 }
             }
             for (MirrorLink link : StayingNames.guarding(image, name)) {
-                if (StayingNames.addsWriter(image, topic) && asksSource(image, link)) {
+                if (StayingNames.addsWriter(image, topic) && Links.controlsSource(link)) {
                     boolean isStored = trustsStoredNames(link, command) && StayingNames.isStored(image, link, name);
                     veto = veto.thenCombine(
                             isWritableOnSource(image, link, name, isStored),
@@ -87,12 +86,6 @@ final class SourceVeto implements AutoCloseable {
             }
         }
         return veto;
-    }
-
-    /** Without redirection, release 0.4.0 allowed the second topic, so that changes only with the feature level. */
-    private static boolean asksSource(ClusterImage image, MirrorLink link) {
-        return Links.controlsSource(link)
-                && (link.getSpec().getRedirectClients() || image.featureLevel() >= FeatureLevel.STAYING_NAMES);
     }
 
     /**

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.mirror.source.SourceTopic;
@@ -51,9 +50,6 @@ final class SourceWriters {
     /** The commands that bring the stored names up to date. */
     static List<ChangeMirror.Builder> changes(ClusterImage image, MirrorLink link, SortedSet<String> names) {
         List<ChangeMirror.Builder> changes = new ArrayList<>();
-        if (image.featureLevel() < FeatureLevel.STAYING_NAMES) {
-            return changes;
-        }
         SortedSet<String> missing = names.stream().limit(STORED_MAX).collect(Collectors.toCollection(TreeSet::new));
         List<String> gone = new ArrayList<>();
         for (String stored : StayingNames.of(image, link.getSpec().getName())) {

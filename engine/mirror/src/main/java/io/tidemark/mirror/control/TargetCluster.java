@@ -24,7 +24,6 @@ import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -99,10 +98,6 @@ final class TargetCluster implements AutoCloseable {
     /** Only a source that the operator has listed may change this cluster's ACLs. */
     void requireAclSync() {
         Links.require(
-                image().featureLevel() >= FeatureLevel.SECURITY,
-                "copying ACLs requires feature level " + FeatureLevel.SECURITY
-                        + "; run `tidemark features upgrade` first");
-        Links.require(
                 broker.config().mirrorCredentialsDirectory().isPresent(),
                 "ACLs are copied only from a source with a file in the brokers' mirror.credentials.dir");
     }
@@ -128,9 +123,6 @@ final class TargetCluster implements AutoCloseable {
     }
 
     void submit(ChangeMirror.Builder change) {
-        if (change.hasLink() && image().featureLevel() < FeatureLevel.WARNING_CODES) {
-            change.getLinkBuilder().clearFindings();
-        }
         submit(new TopicStateCommands.ChangeLink(change.build()));
     }
 

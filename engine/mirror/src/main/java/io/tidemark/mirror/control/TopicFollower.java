@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.PartitionShares;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -170,17 +169,14 @@ final class TopicFollower {
 
     private TopicStatus historyOf(UUID sourceTopicId) {
         return source instanceof InspectedSource inspected
-                ? ForkSync.storable(
-                        inspected.history(sourceTopicId), target.image().featureLevel())
+                ? ForkSync.storable(inspected.history(sourceTopicId))
                 : TopicStatus.getDefaultInstance();
     }
 
     /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */
     private MirrorProblem dated(MirrorLink link, MirrorProblem problem) {
         TopicImage copy = target.image().topic(problem.getSubject());
-        if (problem.getKind() != MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED
-                || copy == null
-                || target.image().featureLevel() < FeatureLevel.DATED_DELETIONS) {
+        if (problem.getKind() != MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED || copy == null) {
             return problem;
         }
         long deletedMs = target

@@ -157,8 +157,8 @@ final class Checkpoint {
         }
     }
 
-    void stop(PlanWarning cause, boolean storesCode) {
-        change().setStopReason(cause.getMessage()).setStopCode(storesCode ? cause.getCode() : "");
+    void stop(PlanWarning cause) {
+        change().setStopReason(cause.getMessage()).setStopCode(cause.getCode());
     }
 
     CopyState stopState() {

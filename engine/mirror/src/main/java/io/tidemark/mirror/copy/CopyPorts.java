@@ -32,7 +32,7 @@ public interface CopyPorts {
     @Nullable
     MirrorPartitionRecord stored(PartitionKey key);
 
-    /** A link's cut in this broker's metadata image: 0 before the first, and -1 if the cluster's feature level has no cuts. */
+    /** A link's cut in this broker's metadata image: 0 before the first. */
     long cutMs(String link);
 
     /** Runs the task later on the loop's thread, followed by {@link CopyLoop#step}. Thread-safe. */

@@ -13,7 +13,6 @@ import java.util.List;
  * @param owner the local topic's owner
  * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
  * @param chained whether the source topic has itself been a mirror since the copy began
- * @param storesReplacements whether the feature level allows awaited replacements and the source's position in the checkpoint
  * @param skipped the partition's offset gaps
  */
 public record CopyTask(
@@ -25,7 +24,6 @@ public record CopyTask(
         long tombstoneRetentionMs,
         Fork fork,
         boolean chained,
-        boolean storesReplacements,
         List<SkippedOffsets> skipped) {
 
     /**

@@ -4,7 +4,6 @@ package io.tidemark.mirror.copy;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -100,7 +99,6 @@ public record LinkPlan(
                         retentionMs,
                         fork(topic, number),
                         topic.status().getOriginsCount() > 1,
-                        image.featureLevel() >= FeatureLevel.AWAITED_REPLACEMENTS,
                         OffsetGaps.skipped(topic.status().getGapsList(), number, 0)));
             }
         }

@@ -194,7 +194,7 @@ final class PartitionCopier {
         long lastEndOffset = last == null ? queue.endOffset() : last.endOffset();
         Copy copy = copy(read, lastEndOffset);
         SourceFollower.Finding finding = follower.classify(response, copy, nowMs);
-        switch (lineage.onEvent(finding.event(), read, queue.isEmptyFrom(0) ? null : last, task.storesReplacements())) {
+        switch (lineage.onEvent(finding.event(), read, queue.isEmptyFrom(0) ? null : last)) {
             case RECORDS, TOMBSTONES_EXPIRED -> {
                 SourceRead.Records records = (SourceRead.Records) read;
                 boolean isKept = cut.trims().hasKept(records.logStartOffset(), queue, checkpoint);
@@ -314,7 +314,7 @@ final class PartitionCopier {
                     .onFetched(
                             task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());
         }
-        if (task.storesReplacements() && SourceFollower.lacksRecords(split, accepted.size(), fromOffset)) {
+        if (SourceFollower.lacksRecords(split, accepted.size(), fromOffset)) {
             awaited.onCompacted(split, queue.committedOffset(), clock.wallMs());
         }
         boolean hasChanged = checkpoint.row().getSequence() != sequence;
@@ -443,7 +443,7 @@ final class PartitionCopier {
     }
 
     private void stop(PlanWarning cause) {
-        checkpoint.stop(cause, task.storesReplacements());
+        checkpoint.stop(cause);
     }
 
     private boolean isStopped() {

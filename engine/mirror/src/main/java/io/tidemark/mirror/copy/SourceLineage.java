@@ -35,9 +35,8 @@ final class SourceLineage {
      * Takes a classified response, and returns what it means in the light of the source's own record.
      *
      * @param last the copy's last batch; null if it holds no records
-     * @param isStored whether the feature level allows the position in the checkpoint
      */
-    SourceEvent onEvent(SourceEvent event, SourceRead read, @Nullable BatchMark last, boolean isStored) {
+    SourceEvent onEvent(SourceEvent event, SourceRead read, @Nullable BatchMark last) {
         SourceRead.Lineage lineage = read instanceof SourceRead.Records records
                 ? records.lineage()
                 : read instanceof SourceRead.BelowStart below ? below.lineage() : null;
@@ -47,7 +46,7 @@ final class SourceLineage {
         switch (event) {
             case RECORDS, TOMBSTONES_EXPIRED, VERIFIED -> {
                 position = lineage.position();
-                if (isStored && checkpoint.putSourcePosition(position)) {
+                if (checkpoint.putSourcePosition(position)) {
                     sequence = checkpoint.row().getSequence();
                 }
             }

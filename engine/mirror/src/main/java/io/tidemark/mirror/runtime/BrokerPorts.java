@@ -8,8 +8,6 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
@@ -118,10 +116,7 @@ public final class BrokerPorts implements CopyPorts {
 
     @Override
     public long cutMs(String link) {
-        ClusterImage image = metadata.image();
-        return image.featureLevel() < FeatureLevel.TRANSACTIONS
-                ? -1
-                : MirrorCuts.of(image, link).getTimeMs();
+        return MirrorCuts.of(metadata.image(), link).getTimeMs();
     }
 
     @Override

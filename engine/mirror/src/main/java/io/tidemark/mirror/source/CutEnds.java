@@ -2,8 +2,6 @@
 package io.tidemark.mirror.source;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
@@ -28,8 +26,8 @@ public final class CutEnds {
     private CutEnds() {}
 
     /** Adds the ends of the description from which the cut's time was derived. */
-    public static MirrorCut.Builder addTo(MirrorCut.Builder cut, ClusterImage image, MirrorDescription mirror) {
-        if (image.featureLevel() >= FeatureLevel.CUT_ENDS && mirror.getPartitionsCount() <= PARTITIONS_MAX) {
+    public static MirrorCut.Builder addTo(MirrorCut.Builder cut, MirrorDescription mirror) {
+        if (mirror.getPartitionsCount() <= PARTITIONS_MAX) {
             mirror.getPartitionsList()
                     .forEach(copy -> cut.addEndOffsets(hasReported(copy, cut.getTimeMs()) ? copy.getEndOffset() : -1));
             cut.setPartitionsDigest(digest(mirror));

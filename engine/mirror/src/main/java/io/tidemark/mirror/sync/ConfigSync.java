@@ -41,7 +41,7 @@ public record ConfigSync(SortedMap<String, String> accepted, List<String> reject
     public static ConfigSync of(Map<String, String> effective, int featureLevel) {
         ConfigSync sync = new ConfigSync(new TreeMap<>(), new ArrayList<>());
         new TreeMap<>(effective).forEach((key, value) -> {
-            if (isCopied(key, value, featureLevel)) {
+            if (isCopied(key, value)) {
                 Map<String, String> one = Collections.singletonMap(key, value);
                 List<String> problems = KafkaTopicConfigs.problems(one, featureLevel);
                 sync.rejected.addAll(problems);
@@ -54,12 +54,10 @@ public record ConfigSync(SortedMap<String, String> accepted, List<String> reject
     }
 
     /** Kafka reports some twenty configs at their defaults, which are the same here. */
-    private static boolean isCopied(String key, String value, int featureLevel) {
+    private static boolean isCopied(String key, String value) {
         TopicConfigKey<?> kafkaOnly = KafkaTopicConfigs.key(key);
         return !NOT_COPIED.contains(key)
-                && (kafkaOnly == null
-                        ? TopicConfigs.has(key)
-                        : featureLevel >= FeatureLevel.KAFKA_CONFIGS && !value.equals(kafkaOnly.defaultText()));
+                && (kafkaOnly == null ? TopicConfigs.has(key) : !value.equals(kafkaOnly.defaultText()));
     }
 
     /** The changes that bring a topic up to date. A tiered topic keeps its own tier configs, which describe this cluster's disks. */
@@ -69,7 +67,7 @@ public record ConfigSync(SortedMap<String, String> accepted, List<String> reject
         List<String> kept = Tiers.isEnabled(topic) ? TierConfigs.NAMES : List.of();
         changed.keySet().removeAll(kept);
         List<ClusterCommand.ConfigChange> changes = new ArrayList<>();
-        KafkaTopicConfigs.forCommand(changed, FeatureLevel.LATEST)
+        KafkaTopicConfigs.forCommand(changed)
                 .forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topic.topicId(), key, value)));
         topic.configs().keySet().stream()
                 .filter(key -> KafkaTopicConfigs.key(key) != null

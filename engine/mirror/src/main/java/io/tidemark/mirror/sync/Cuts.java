@@ -8,7 +8,6 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_ACLS;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.OwnedNames;
@@ -216,8 +215,8 @@ public final class Cuts {
         } else {
             warn(
                     plan,
-                    WarningCode.TRANSACTION_LEVEL_TOO_LOW.of(TORN + "this cluster needs feature level "
-                            + FeatureLevel.TRANSACTIONS + " to keep them whole."));
+                    WarningCode.TRANSACTION_LEVEL_TOO_LOW.of(
+                            TORN + "the link has not stored its first consistency point."));
         }
     }
 
@@ -368,10 +367,8 @@ public final class Cuts {
     }
 
     private static boolean mayGetCopy(ClusterImage image, MirrorLink link, String name) {
-        return image.featureLevel() < FeatureLevel.OWNED_NAMES
-                ? image.topic(name) == null
-                : image.rows(OwnedNames.KEPT)
-                        .containsKey(OwnedNames.key(link.getSpec().getName(), name));
+        return image.rows(OwnedNames.KEPT)
+                .containsKey(OwnedNames.key(link.getSpec().getName(), name));
     }
 
     /** The first source may be Kafka, so this does not depend on whether the link has met commit times. */

@@ -10,7 +10,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -26,13 +25,11 @@ import java.util.List;
 public final class Fencing {
     private final MirrorLink link;
     private final String holder;
-    private final boolean recorded;
 
     /** For a link of the cluster {@code clusterId}. */
-    public Fencing(String clusterId, MirrorLink link, int sourceFeatureLevel) {
+    public Fencing(String clusterId, MirrorLink link) {
         this.link = link;
         this.holder = holder(clusterId, link);
-        this.recorded = sourceFeatureLevel >= FeatureLevel.FENCES_AND_TRUNCATIONS;
     }
 
     private static String holder(String clusterId, MirrorLink link) {
@@ -81,7 +78,7 @@ public final class Fencing {
             boolean readOnly = status.getState() == TOPIC_STATE_READ_ONLY;
             boolean opens = readOnly && !link.getReadOnlyTopicsList().contains(topic.getTopicId());
             boolean unmarked = lacksRecord(status, false);
-            if (opens && (unmarked || !recorded)) {
+            if (opens && unmarked) {
                 alterations.add(of(topic, false)
                         .setState(TOPIC_STATE_WRITABLE)
                         .setOwner(status.getOwner())
@@ -95,9 +92,7 @@ public final class Fencing {
 
     /** The link's {@code fence_version} once these topics are fenced; 0 if one of them cannot record the fence. */
     public long versionFor(List<TopicDescription> topics) {
-        return recorded && topics.stream().noneMatch(topic -> lacksRecord(topic.getStatus(), true))
-                ? link.getVersion()
-                : 0;
+        return topics.stream().noneMatch(topic -> lacksRecord(topic.getStatus(), true)) ? link.getVersion() : 0;
     }
 
     /** Whether a source topic is writable and has never had the link's final fence. One that an operator reopened remembers it. */
@@ -131,11 +126,10 @@ public final class Fencing {
     }
 
     private boolean lacksRecord(TopicStatus status, boolean active) {
-        return recorded
-                && status.getFencesList().stream()
-                        .noneMatch(fence -> fence.getHolder().equals(holder)
-                                && fence.getActive() == active
-                                && fence.getVersion() >= link.getVersion());
+        return status.getFencesList().stream()
+                .noneMatch(fence -> fence.getHolder().equals(holder)
+                        && fence.getActive() == active
+                        && fence.getVersion() >= link.getVersion());
     }
 
     private TopicAlteration.Builder of(TopicDescription topic, boolean active) {

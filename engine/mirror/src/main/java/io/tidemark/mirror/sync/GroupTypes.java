@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
@@ -15,12 +14,8 @@ public final class GroupTypes {
      * Why the offsets cannot be committed here; empty if they can. A position under the wrong type would look copied, and its
      * consumers could not join.
      */
-    public static String obstacle(List<SourceOffset> offsets, DescribeGroupResponse local, int featureLevel) {
+    public static String obstacle(List<SourceOffset> offsets, DescribeGroupResponse local) {
         boolean isShare = offsets.stream().anyMatch(offset -> offset.share() != null);
-        if (isShare && featureLevel < FeatureLevel.SHARE_GROUPS) {
-            return "it is a share group, which needs feature level " + FeatureLevel.SHARE_GROUPS
-                    + " here; run `tidemark features upgrade`, or exclude the group";
-        }
         boolean exists = local.getOffsetsCount() > 0 || !local.getProtocol().isEmpty();
         // The coordinator converts what an older release has copied as a consumer group.
         boolean isConverted = isShare

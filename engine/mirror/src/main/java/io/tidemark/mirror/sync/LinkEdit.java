@@ -7,7 +7,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -74,7 +73,6 @@ public final class LinkEdit {
             Links.validate(next.getSpec());
             return Links.change(link).setLink(next);
         }
-        Links.requireOperations(image, "changing a mirror's filters");
         Links.require(
                 isSteady() || link.getPhase() == MIRROR_PHASE_FAILED_OVER,
                 "the filters can be changed while mirroring or after a failover, but not during or after another switch");
@@ -112,7 +110,6 @@ public final class LinkEdit {
             }
         }
         if (byTopic) {
-            Links.requireOperations(image, "pausing single topics");
             Links.require(
                     request.getResumeTopicsCount() == 0 || !next.getPaused(),
                     "the whole mirror is paused; resume it without naming topics");
@@ -151,7 +148,6 @@ public final class LinkEdit {
      * the second creates the link. After a failure in between, the same request completes the split.
      */
     public List<ChangeMirror.Builder> split(MirrorSplit split) {
-        Links.requireOperations(image, "splitting a mirror");
         Links.require(isSteady(), "only a link that is mirroring can be split");
         Links.require(split.getTopicsCount() > 0, "name the topics to move");
         Links.require(!split.getName().equals(link.getSpec().getName()), "the new mirror needs another name");
@@ -195,7 +191,7 @@ public final class LinkEdit {
                 .addAllExcludeTopics(excluded)
                 .build());
         ChangeMirror.Builder handOver = Links.replace(link, rest);
-        if (!unmoved.isEmpty() && image.featureLevel() >= FeatureLevel.TRANSACTIONS) {
+        if (!unmoved.isEmpty()) {
             handOver.setCut(MirrorCut.newBuilder().setName(split.getName()));
         }
         unmoved.forEach(topic -> handOver.addTopicsBuilder()

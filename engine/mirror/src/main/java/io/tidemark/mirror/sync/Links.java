@@ -2,7 +2,6 @@
 package io.tidemark.mirror.sync;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
@@ -11,7 +10,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.SourceAddress;
@@ -127,11 +125,6 @@ public final class Links {
         }
     }
 
-    /** Whether the spec has filters that release 0.2.0 would ignore. */
-    public static boolean excludes(MirrorSpec spec) {
-        return spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0;
-    }
-
     /** The time between synchronizations. */
     public static int syncIntervalMs(MirrorSpec spec) {
         return spec.getSyncIntervalMs() == 0 ? SYNC_INTERVAL_MS : spec.getSyncIntervalMs();
@@ -198,16 +191,6 @@ public final class Links {
         return problem(MirrorProblemKind.MIRROR_PROBLEM_KIND_UNSPECIFIED, subject, message).toBuilder()
                 .setBlocksSwitchover(true)
                 .build();
-    }
-
-    /** Throws {@link LinkException} unless every broker supports the operations that release 0.3.0 added. */
-    public static void requireOperations(ClusterImage image, String operation) {
-        if (image.featureLevel() < FeatureLevel.MIRROR_OPERATIONS) {
-            throw new LinkException(
-                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    operation + " requires feature level " + FeatureLevel.MIRROR_OPERATIONS
-                            + "; run `tidemark features upgrade` first");
-        }
     }
 
     /** An entry of a link's report. */

@@ -3,7 +3,6 @@ package io.tidemark.mirror.sync;
 
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -118,7 +117,7 @@ final class PlannedGaps {
 
     /** A topic that a switchover has begun to promote has lost nothing. */
     private static long size(ClusterImage image, TopicImage topic) {
-        return image.featureLevel() >= FeatureLevel.OFFSET_GAPS && topic.state() == TopicState.TOPIC_STATE_MIRROR
+        return topic.state() == TopicState.TOPIC_STATE_MIRROR
                 ? TopicConfigs.of(image, topic.topicId()).offsetGap(topic.name())
                 : 0;
     }

@@ -4,7 +4,6 @@ package io.tidemark.mirror.sync;
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.MirrorDigests;
@@ -31,7 +30,7 @@ public final class PromotedAccess {
 
     /** Adds them to a link whose promotion begins. The ACLs that it carries need no second digest. */
     public static MirrorLink.Builder record(ClusterImage image, MirrorLink.Builder link) {
-        if (image.featureLevel() < FeatureLevel.KEPT_REVOCATIONS || !isCopied(link.build())) {
+        if (!isCopied(link.build())) {
             return link;
         }
         Set<ByteString> carried = new HashSet<>(link.getCarriedList());

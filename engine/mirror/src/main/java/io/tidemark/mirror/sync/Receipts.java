@@ -19,7 +19,7 @@ public final class Receipts {
     /** Each report is an entry in the source's metadata log. */
     static final long INTERVAL_MS = 60_000;
 
-    private MirrorReceipt sender;
+    private final MirrorReceipt sender;
     private final Set<UUID> reported = new HashSet<>();
     private long intervalStartMs;
 
@@ -28,15 +28,8 @@ public final class Receipts {
         this.sender = MirrorReceipt.newBuilder()
                 .setClusterId(clusterId)
                 .setLink(linkName)
+                .setHidesRetractions(true)
                 .build();
-    }
-
-    /** Tells the source whether this cluster can hide retracted records. A change is reported at once. */
-    public void setHidesRetractions(boolean hides) {
-        if (hides != sender.getHidesRetractions()) {
-            sender = sender.toBuilder().setHidesRetractions(hides).build();
-            reported.clear();
-        }
     }
 
     /** Returns a receipt for each source topic whose partitions are all being copied, once per interval. */

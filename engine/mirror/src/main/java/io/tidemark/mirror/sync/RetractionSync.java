@@ -3,7 +3,6 @@ package io.tidemark.mirror.sync;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
@@ -50,7 +49,7 @@ public final class RetractionSync {
 
     /** Whether the source has a row that this cluster can store, and needs. */
     public boolean isBehind(TopicImage copy) {
-        return isSupported() && theirs(copy).stream().anyMatch(row -> supersedes(row, own(copy, row)));
+        return theirs(copy).stream().anyMatch(row -> supersedes(row, own(copy, row)));
     }
 
     /** A cut also raises a row's version, so a reinstatement wins against any version. It is final for its id. */
@@ -113,12 +112,6 @@ public final class RetractionSync {
     public Optional<MirrorProblem> difference(TopicImage copy, IntToLongFunction startOffsets) {
         Map<String, Retraction> theirs = new HashMap<>();
         theirs(copy).forEach(row -> theirs.put(row.getId(), row));
-        if (!isSupported() && theirs.values().stream().anyMatch(row -> !row.getReinstated())) {
-            return Optional.of(obstacle(
-                    copy,
-                    "hiding them needs feature level " + FeatureLevel.RETRACTIONS
-                            + "; upgrade this cluster's nodes, and run `tidemark features upgrade`"));
-        }
         for (Retraction own : Retractions.of(image, copy.topicId())) {
             Retraction other = theirs.get(own.getId());
             if (other != null && own.getReinstated() && !other.getReinstated()) {
@@ -161,9 +154,6 @@ public final class RetractionSync {
      * copies no record before it has this cluster's.
      */
     public ReverseMirrorRequest completed(ReverseMirrorRequest reversal) {
-        if (!isSupported()) {
-            return reversal;
-        }
         ReverseMirrorRequest.Builder request = reversal.toBuilder();
         for (TopicAlteration.Builder topic : request.getTopicsBuilderList()) {
             TopicImage promoted = topic.getState() == TopicState.TOPIC_STATE_MIRROR
@@ -186,9 +176,5 @@ public final class RetractionSync {
 
     private @Nullable Retraction own(TopicImage copy, Retraction theirs) {
         return image.rows(Retractions.TABLE).get(copy.topicId() + "/" + theirs.getId());
-    }
-
-    private boolean isSupported() {
-        return image.featureLevel() >= FeatureLevel.RETRACTIONS;
     }
 }

@@ -320,9 +320,6 @@ public final class Reversal {
             Links.require(
                     topic != null && (topic.state() == TOPIC_STATE_READ_ONLY || isTailCopy(topic.status())),
                     "a topic of the old source is no longer read-only");
-            if (alteration.getTruncateInEpochsCount() > 0) {
-                Links.requireOperations(image, "an incremental failback");
-            }
             Links.require(
                     !ReservedNames.isInternalTopic(alteration.getNewName()),
                     alteration.getNewName() + " is reserved for an internal topic");

@@ -8,7 +8,6 @@ import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.Acls;
 import io.tidemark.security.QuotaEntity;
@@ -89,9 +88,6 @@ public final class SharedAccess {
 
     /** What the link stores. An entry stays for as long as this cluster has its own counterpart. */
     public MirrorSharedAccess next() {
-        if (image.featureLevel() < FeatureLevel.KEPT_REVOCATIONS) {
-            return before;
-        }
         Set<ByteString> known = sourceKeys();
         known.addAll(before.getKeysList());
         return limited(

@@ -20,7 +20,6 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
@@ -173,7 +172,7 @@ public final class SwitchDecision {
                             ? "Running groups process some records twice, because their last commits are not copied."
                             : "Stop the source's consumers first; offsets that they commit later are not copied."));
         }
-        if (!redirects && image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS && Links.mayRedirect(link)) {
+        if (!redirects && Links.mayRedirect(link)) {
             warn(WarningCode.CLIENTS_NOT_REDIRECTED.of(
                     "To keep producers and consumers running instead, first run `tidemark mirror alter "
                             + link.getSpec().getName() + " --redirect-clients`."));
@@ -205,7 +204,6 @@ public final class SwitchDecision {
         Links.require(
                 link.getPhase() == MIRROR_PHASE_DRAINING,
                 "only a switchover that is still draining can be aborted, and this cluster may already have taken writes; let the switch finish, then switch back");
-        Links.requireOperations(image, "aborting a switchover");
         plan.addSteps("End the switchover, and continue mirroring.");
         if (Links.controlsSource(link)) {
             plan.addSteps("Make the topics writable again on " + source()
@@ -249,11 +247,6 @@ public final class SwitchDecision {
             plan.addSteps("Keep trying to make the topics read-only on " + source() + ", with retention suspended.");
         }
 
-        if (MirrorLinks.isFollowing(link) && image.featureLevel() < FeatureLevel.MIRROR_OMISSIONS) {
-            warn(WarningCode.LEFT_OUT_UNKNOWN.of(
-                    "Users, quotas and whatever else the link does not copy are listed only from feature level "
-                            + FeatureLevel.MIRROR_OMISSIONS + "."));
-        }
         mirror.getReport().getOmissionsList().forEach(omission -> warnOf(WarningCode.LEFT_OUT, omission));
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);

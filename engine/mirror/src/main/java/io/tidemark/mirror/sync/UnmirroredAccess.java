@@ -6,7 +6,6 @@ import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.Acls;
 import io.tidemark.security.QuotaEntity;
@@ -165,10 +164,9 @@ public final class UnmirroredAccess {
     }
 
     /** Lists the changes in the reversed link, and makes it withhold them if it can. */
-    public void addTo(MirrorLink.Builder reversed, int sourceLevel, WithheldAccess earlier) {
+    public void addTo(MirrorLink.Builder reversed, WithheldAccess earlier) {
         earlier.carriedKeys().stream().filter(key -> !carried.contains(key)).forEach(reversed::addCarried);
-        boolean canWithhold = sourceLevel >= FeatureLevel.KEPT_REVOCATIONS;
-        if (canWithhold && !earlier.revokedAcls().isEmpty()) {
+        if (!earlier.revokedAcls().isEmpty()) {
             reversed.setSharedAccess(SharedAccess.limited(earlier.revokedAcls(), List.of(), false));
         }
         if (!additions.isEmpty()) {
@@ -193,10 +191,8 @@ public final class UnmirroredAccess {
                     WarningCode.ACCESS_DIFFERS.of(
                             UncodedMessages.ACCESS_DIFFERS + "there are " + (changes.size() - LISTED_MAX) + " more."));
         }
-        if (canWithhold) {
-            changes.keySet().stream().filter(key -> !doubtful.contains(key)).forEach(reversed::addWithheldAccess);
-        }
-        if (canWithhold && doubtful.isEmpty()) {
+        changes.keySet().stream().filter(key -> !doubtful.contains(key)).forEach(reversed::addWithheldAccess);
+        if (doubtful.isEmpty()) {
             MirrorWarnings.addOfReversal(
                     reversed,
                     WarningCode.ACCESS_WITHHELD.of(
@@ -207,10 +203,7 @@ public final class UnmirroredAccess {
             MirrorWarnings.addOfReversal(
                     reversed,
                     WarningCode.ACCESS_OVERWRITTEN.of(
-                            "The reversed link overwrites " + (canWithhold ? "the uncertain ones" : "these")
-                                    + " on the old source, so repeat here any change that was made there. It keeps changes"
-                                    + " if both clusters had feature level " + FeatureLevel.KEPT_REVOCATIONS
-                                    + " at the switch."));
+                            "The reversed link overwrites the uncertain ones on the old source, so repeat here any change that was made there."));
         }
     }
 

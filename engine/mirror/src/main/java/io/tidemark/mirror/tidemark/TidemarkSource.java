@@ -12,7 +12,6 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.engine.request.WireIds;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.StayingNames;
 import io.tidemark.metadata.image.TopicStates;
@@ -64,7 +63,6 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final GroupAdmin groups;
     private final RetractionClient retractions;
     private final KnownOffsets known = new KnownOffsets();
-    private volatile boolean hasTransactions;
     private volatile ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
     private volatile Map<ByteString, TopicStatus> histories = Map.of();
 
@@ -80,7 +78,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
 
     @Override
     public String clusterId() {
-        return call(admin::describeCluster).getClusterId();
+        return call(() -> {
+            String id = admin.describeCluster().getClusterId();
+            retractions.refuseOlderCluster("mirror cluster " + id);
+            return id;
+        });
     }
 
     @Override
@@ -104,7 +106,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                 ? switchedLinkOwners()
                 : List.of();
         return topics.stream()
-                .filter(topic -> !isInternal(topic.getName()) && !UnlistedStates.contain(topic))
+                .filter(topic -> !ReservedNames.isInternalTopic(topic.getName()) && !UnlistedStates.contain(topic))
                 .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
@@ -118,20 +120,6 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public List<Retraction> retractions(ListRetractionsRequest request) {
         return call(() -> retractions.list(request)).getRetractionsList();
-    }
-
-    /** Before transactions existed, the name of their topic was a user's. */
-    private boolean isInternal(String topic) {
-        if (topic.equals(ReservedNames.TRANSACTION_TOPIC) && !hasTransactions) {
-            try {
-                hasTransactions = admin.describeQuorum().getFeatureLevel() >= FeatureLevel.TRANSACTIONS;
-                return hasTransactions;
-            } catch (TidemarkException unknown) {
-                // The other topics are still followed without a quorum, or without Describe on the cluster.
-                hasTransactions = unknown.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
-            }
-        }
-        return ReservedNames.isInternalTopic(topic);
     }
 
     /** The topics of these owners have been promoted, so they are originals even while read-only. */
@@ -243,10 +231,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
             return Optional.of(export.getUsersList());
         } catch (TidemarkException failure) {
             // Only a node that predates the export finds the request invalid.
-            if (failure.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST
-                    && export.getDigest().isEmpty()) {
-                return Optional.empty();
-            } else if (failure.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+            if (failure.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
                 throw new SourceException(
                         failure.getMessage() + "; list the mirror's user in the source's credential.export.users",
                         failure);

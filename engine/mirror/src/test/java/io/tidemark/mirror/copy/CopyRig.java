@@ -79,7 +79,6 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                         TOMBSTONE_RETENTION_MS,
                         number == 0 ? fork : CopyTask.Fork.NONE,
                         false,
-                        true,
                         skipped))
                 .toList();
         loop.assign(List.of(new LinkPlan(

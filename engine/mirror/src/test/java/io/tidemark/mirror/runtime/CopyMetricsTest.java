@@ -49,16 +49,7 @@ class CopyMetricsTest {
         var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source", List.of());
         var partition = new SourcePartition("orders", new UUID(2, 2), 3);
         var task = new CopyTask(
-                KEY,
-                "east.orders",
-                0,
-                "mirror:dr",
-                partition,
-                Long.MAX_VALUE,
-                CopyTask.Fork.NONE,
-                false,
-                true,
-                List.of());
+                KEY, "east.orders", 0, "mirror:dr", partition, Long.MAX_VALUE, CopyTask.Fork.NONE, false, List.of());
         metrics.assign(List.of(new LinkPlan("dr", source, false, 0, List.of(task), Collections.emptySet())));
     }
 
@@ -123,7 +114,6 @@ class CopyMetricsTest {
                         Long.MAX_VALUE,
                         CopyTask.Fork.NONE,
                         false,
-                        true,
                         List.of()))
                 .toList();
         metrics.assign(List.of(new LinkPlan("dr", source, false, 0, tasks, Collections.emptySet())));

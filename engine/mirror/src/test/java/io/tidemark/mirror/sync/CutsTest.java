@@ -314,7 +314,7 @@ class CutsTest {
                         spec -> {}, copied.toBuilder().setHasTransactions(true).build()))
                 .singleElement()
                 .asString()
-                .contains("feature level 9");
+                .contains("first consistency point");
 
         beginCut();
         assertThat(warnings(spec -> {}, copied)).isEmpty();

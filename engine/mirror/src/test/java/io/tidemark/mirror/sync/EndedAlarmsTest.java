@@ -72,8 +72,7 @@ class EndedAlarmsTest {
 
     private void moveCut(MirrorPartitionStatus... copies) {
         west.apply(Links.change(west.link())
-                .setCut(CutEnds.addTo(
-                        MirrorCut.newBuilder().setName("dr").setTimeMs(CUT_MS), west.image, mirror(copies))));
+                .setCut(CutEnds.addTo(MirrorCut.newBuilder().setName("dr").setTimeMs(CUT_MS), mirror(copies))));
     }
 
     private boolean isAtRisk(MirrorPartitionStatus... copies) {

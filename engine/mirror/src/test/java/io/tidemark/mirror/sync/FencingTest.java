@@ -12,7 +12,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPhase;
@@ -23,7 +22,6 @@ import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The links of the clusters west and north make a topic of east read-only, and their requests arrive in any order. */
@@ -102,19 +100,17 @@ class FencingTest {
         assertThat(east.topic("t").state(0)).isEqualTo(TOPIC_STATE_WRITABLE);
     }
 
-    @ParameterizedTest
-    @CsvSource({"10, 0", "11, 1234"})
-    void theSourceRecordsTheTimeOfAFailoverFromLevel11(int featureLevel, long recordedMs) {
-        east.setFeatureLevel(featureLevel);
+    @Test
+    void theSourceRecordsTheTimeOfAFailover() {
         MirrorLink link = MirrorLink.newBuilder()
                 .setSpec(MirrorSpec.newBuilder().setName("dr"))
                 .setPhase(MIRROR_PHASE_FAILING_OVER)
                 .setPromotedMs(1234)
                 .build();
 
-        east.apply(new TopicStateCommands.Alter(new Fencing("west", link, featureLevel).fence(described())));
+        east.apply(new TopicStateCommands.Alter(new Fencing("west", link).fence(described())));
 
-        assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isEqualTo(recordedMs);
+        assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isEqualTo(1234);
     }
 
     @Test
@@ -129,15 +125,14 @@ class FencingTest {
                 .setPhase(MirrorPhase.MIRROR_PHASE_FAILED_OVER)
                 .setVersion(2)
                 .build();
-        east.apply(
-                new TopicStateCommands.Alter(new Fencing("west", switching, FeatureLevel.LATEST).fence(described())));
+        east.apply(new TopicStateCommands.Alter(new Fencing("west", switching).fence(described())));
         assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isZero();
         assertThat(Fencing.undated("west", switching, described())).isEmpty();
         MirrorLink namesake = failedOver.toBuilder().setCreatedVersion(2).build();
         assertThat(Fencing.undated("west", namesake, described())).isEmpty();
 
-        east.apply(new TopicStateCommands.Alter(new Fencing("west", failedOver, FeatureLevel.LATEST)
-                .fence(Fencing.undated("west", failedOver, described()))));
+        east.apply(new TopicStateCommands.Alter(
+                new Fencing("west", failedOver).fence(Fencing.undated("west", failedOver, described()))));
 
         assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isEqualTo(1234);
         assertThat(Fencing.undated("west", failedOver, described())).isEmpty();
@@ -184,7 +179,7 @@ class FencingTest {
                 .setPhase(phase)
                 .setVersion(version)
                 .build();
-        return new Fencing(clusterId, link, FeatureLevel.LATEST);
+        return new Fencing(clusterId, link);
     }
 
     private List<TopicDescription> described() {

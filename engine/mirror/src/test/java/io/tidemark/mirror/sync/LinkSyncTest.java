@@ -87,11 +87,6 @@ class LinkSyncTest {
                 "leader.replication.throttled.replicas", "0:1");
 
         assertThat(ConfigSync.of(source).accepted()).isEqualTo(Map.of("retention.ms", "0", "flush.messages", "1"));
-        assertThat(ConfigSync.of(source, 7).accepted()).isEmpty();
-        assertThat(ConfigSync.of(source, 7).rejected())
-                .singleElement()
-                .asString()
-                .contains("feature level 8");
     }
 
     @Test

@@ -70,20 +70,6 @@ final class MetadataSite {
                 Tables.EMPTY);
     }
 
-    /** Before any table has a row. */
-    void setFeatureLevel(int level) {
-        image = new ClusterImage(
-                image.index(),
-                image.clusterId(),
-                image.brokers(),
-                image.topics(),
-                image.topicIds(),
-                image.clusterConfigs(),
-                0,
-                level,
-                Tables.EMPTY);
-    }
-
     void apply(ClusterCommand command) {
         Decision decision =
                 ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, timeMs, 0));

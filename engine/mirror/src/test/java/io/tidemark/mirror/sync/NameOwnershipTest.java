@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.OwnedNames;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ChangeMirror;
@@ -219,19 +218,6 @@ class NameOwnershipTest {
                                 .answer(),
                         task -> new Thread(null, task, "voter", stackBytes).start())
                 .join();
-    }
-
-    @Test
-    void belowTheFeatureLevelOnlyAutomaticCreationIsRefused() {
-        west.setFeatureLevel(FeatureLevel.OWNED_NAMES - 1);
-        west.linkTo(east, "");
-        west.apply(Links.change(west.link())
-                .addKeepNames("orders")
-                .setLink(west.link().toBuilder().setReversesVersion(1)));
-
-        assertThat(west.image.rows(OwnedNames.KEPT)).isEmpty();
-        assertThat(OwnedNames.automaticRefusal(west.image, "orders")).isNotNull();
-        west.apply(create("orders"));
     }
 
     private void edit(Consumer<MirrorSpec.Builder> change) {

@@ -13,28 +13,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.copy.LinkPlan;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.ChangeRetractions;
-import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionRecord;
-import io.tidemark.v1.MirrorProblem;
-import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SourceEpoch;
-import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.warning.WarningCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -74,27 +68,6 @@ class RetractionCopiesTest {
                 .hasValueSatisfying(
                         problem -> assertThat(problem.getBlocksSwitchover()).isFalse());
         assertThat(sync(west, east).difference(west.topic("t"), partition -> 8)).isEmpty();
-    }
-
-    @Test
-    void aTargetBelowTheFeatureLevelRefusesASwitchoverAndWarnsInAFailover() {
-        west.setFeatureLevel(FeatureLevel.RETRACTIONS - 1);
-        link();
-        retract(east, "a", 2, 8);
-
-        MirrorProblem problem =
-                sync(west, east).difference(west.topic("t"), partition -> 0).orElseThrow();
-        MirrorDescription mirror = MirrorDescription.newBuilder()
-                .setLink(west.link())
-                .setReport(MirrorReport.newBuilder().addProblems(problem))
-                .build();
-        SwitchMirrorRequest failover =
-                SwitchMirrorRequest.newBuilder().setKind(MIRROR_SWITCH_FAILOVER).build();
-
-        assertThat(sync(west, east).isBehind(west.topic("t"))).isFalse();
-        assertThat(SwitchDecision.obstacle(west.image, mirror)).contains("feature level 12");
-        assertThat(new SwitchDecision(west.image, mirror, failover).plan().getFindingsList())
-                .anyMatch(WarningCode.RETRACTIONS_DIFFER::isCodeOf);
     }
 
     @Test

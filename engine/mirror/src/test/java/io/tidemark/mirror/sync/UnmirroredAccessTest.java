@@ -354,7 +354,7 @@ class UnmirroredAccessTest {
                     .clearSharedAccess()
                     .clearFindings()
                     .clearFullCopies();
-            changes.addTo(source.link, FeatureLevel.LATEST, found.withheld);
+            changes.addTo(source.link, found.withheld);
             return List.copyOf(source.link.getFullCopiesList());
         }
 

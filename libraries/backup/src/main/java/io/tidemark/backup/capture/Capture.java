@@ -64,7 +64,6 @@ public final class Capture {
     private Catalog catalog;
     private long listedMs;
     private boolean groupsAreHidden;
-    private boolean mergesGaps = true;
 
     /** Receives the results. */
     public interface Output {
@@ -82,11 +81,6 @@ public final class Capture {
         this.catalog = state.toCatalog();
         this.listedMs = state.listedMs();
         pending.sharedUntilMs = catalog.lastRestorableMs().orElse(0);
-    }
-
-    /** Whether commits may use the format of merged gaps. Otherwise every gap stays in the catalog, as one of its rows. */
-    public void setMergesGaps(boolean allowed) {
-        mergesGaps = allowed;
     }
 
     /** The backup may not read the group offsets, so transactions are stored without theirs. */
@@ -244,9 +238,7 @@ public final class Capture {
         List<MissedTopic> missed = new ArrayList<>(applyRollbacks(partitions));
         pending.stops.forEach(times -> missed.add(new MissedTopic(MissedTopic.Cause.STOPPED, null, List.of(), times)));
         partitions.forEach(partition -> partition.beforeCommit(listedAfterMs));
-        if (mergesGaps) {
-            mergeGaps(state, partitions);
-        }
+        mergeGaps(state, partitions);
         return Change.of(new Change.Append(
                 listedMs,
                 List.copyOf(pending.topics.values()),
@@ -399,10 +391,7 @@ public final class Capture {
                     "The repository's catalog is full: its retractions exceed " + (RETRACTION_BYTES_MAX >> 20)
                             + " MiB. Run 'tidemark backup prune', or back up to a new location.");
         }
-        long rows = state.timelines().stream()
-                        .mapToLong(timeline ->
-                                1L + (mergesGaps ? 0 : timeline.gaps().size()))
-                        .sum()
+        long rows = state.timelines().size()
                 + state.topics().stream()
                         .mapToLong(topic ->
                                 topic.versions().size() + topic.excludedTimes().size())
@@ -412,8 +401,7 @@ public final class Capture {
                     BackupException.Kind.REFUSED,
                     "The repository's catalog is full: it has " + rows + " of " + ROWS_MAX + " rows and "
                             + state.indexes().size() + " of " + INDEXES_MAX
-                            + " index objects. Run 'tidemark backup prune', or back up to a new location."
-                            + (mergesGaps ? "" : " After 'tidemark features upgrade', gaps no longer count as rows."));
+                            + " index objects. Run 'tidemark backup prune', or back up to a new location.");
         }
     }
 }

@@ -31,8 +31,8 @@ public record Author(
      * @param brokers some addresses, as {@code HOST:PORT}
      * @param location the repository's, under which the cluster has recorded {@code reportedMs}
      * @param reportedMs the restorable points of a few topics. A cluster that later has earlier ones was rolled back.
-     * @param allowsVersion4 whether it can no longer return to a release that refuses that format version
-     * @param position in the cluster's history; null below feature level 12
+     * @param allowsVersion4 always true now; release 0.5.0 chooses the format version by it
+     * @param position in the cluster's history; null if it was not known
      */
     public record Cluster(
             List<String> brokers,

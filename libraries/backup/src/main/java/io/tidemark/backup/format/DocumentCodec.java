@@ -10,11 +10,6 @@ import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 import io.tidemark.backup.catalog.Chunk;
-import io.tidemark.backup.catalog.MergedGaps;
-import io.tidemark.backup.catalog.MissedTopic;
-import io.tidemark.backup.catalog.PossibleLoss;
-import io.tidemark.backup.catalog.Timeline;
-import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
@@ -28,8 +23,6 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes commits, checkpoints and indexes: JSON, then zstd, then encryption, in a checksummed frame. Thread-safe. */
 public final class DocumentCodec {
@@ -58,68 +51,12 @@ public final class DocumentCodec {
         }
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         encryption.encrypt(key, packed.toByteArray(), packed.size(), payload);
-        return Frame.wrap(encryption.qualify(key), versionOf(document), payload.toByteArray());
-    }
-
-    private static int versionOf(Object document) {
-        List<Timeline> timelines = List.of();
-        List<TopicHistory> topics = List.of();
-        List<MissedTopic> missed = null;
-        List<Author> authors = List.of();
-        Index index = document instanceof Index own ? own : Index.EMPTY;
-        if (document instanceof RepositoryState state) {
-            topics = state.topics();
-            timelines = state.timelines();
-            index = state.tail();
-            missed = state.missed();
-            authors = state.authors();
-        } else if (document instanceof Commit commit && commit.change().append() != null) {
-            topics = commit.change().append().topics();
-            timelines = commit.change().append().timelines();
-            index = commit.change().append().index();
-            missed = commit.change().append().missed();
-            authors = List.of(commit.author());
-        }
-        boolean allowsVersion4 = authors.stream()
-                .anyMatch(author -> author.cluster() != null && author.cluster().allowsVersion4());
-        boolean hasRetractions = topics.stream().anyMatch(topic -> topic.retractions() != null);
-        if (hasRetractions || hasOffsetGaps(topics) || (allowsVersion4 && hasPossibleLosses(timelines, missed))) {
-            return Frame.POSSIBLE_LOSSES_VERSION;
-        }
-        boolean lacksTopics =
-                missed != null && missed.stream().anyMatch(each -> each.cause() == MissedTopic.Cause.DELETED);
-        boolean hasFailovers = topics.stream()
-                .flatMap(topic -> topic.versions().stream())
-                .anyMatch(version -> version.settings().failoversMs() != null);
-        if (lacksTopics
-                || hasFailovers
-                || index.interludes() != null
-                || timelines.stream().anyMatch(MergedGaps::existIn)) {
-            return Frame.INTERLUDES_VERSION;
-        }
-        return timelines.stream().anyMatch(Timeline::hasTransactions)
-                ? Frame.TRANSACTIONS_VERSION
-                : Frame.FIRST_VERSION;
-    }
-
-    private static boolean hasOffsetGaps(List<TopicHistory> topics) {
-        return topics.stream()
-                .flatMap(topic -> topic.versions().stream())
-                .anyMatch(version -> version.settings().offsetGaps() != null);
-    }
-
-    private static boolean hasPossibleLosses(List<Timeline> timelines, @Nullable List<MissedTopic> missed) {
-        return (missed != null
-                        && missed.stream()
-                                .anyMatch(each -> each.cause() == MissedTopic.Cause.ROLLED_BACK
-                                        || each.cause() == MissedTopic.Cause.STOPPED))
-                || timelines.stream()
-                        .anyMatch(timeline -> !PossibleLoss.of(timeline).isEmpty());
+        return Frame.wrap(encryption.qualify(key), Frame.LATEST_VERSION, payload.toByteArray());
     }
 
     /** Throws an {@link IOException} with the reason if the object is corrupt. */
     public <T> T decode(String key, byte[] object, Class<T> type) throws IOException {
-        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.POSSIBLE_LOSSES_VERSION, object);
+        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.LATEST_VERSION, object);
         InputStream packed = new ByteArrayInputStream(encryption.decrypt(key, payload, 0, payload.length));
         try (Reader json = new InputStreamReader(new ZstdInputStreamNoFinalizer(packed), StandardCharsets.UTF_8)) {
             return GSON.fromJson(json, type);

@@ -12,17 +12,11 @@ import java.util.Arrays;
 final class Frame {
     static final int FIRST_VERSION = 1;
 
-    /** Adds what timelines record about transactions. An older release would drop that, and then tear them. */
-    static final int TRANSACTIONS_VERSION = 2;
-
-    /** Adds merged gaps, their interludes, and failovers. An older release would drop those, and misjudge which times are exact. */
-    static final int INTERLUDES_VERSION = 3;
-
     /**
-     * Adds offset gaps, retractions, and the times at which the cluster may have lost records unread. An older release would drop them,
-     * restore retracted records as visible, and call the times exact.
+     * The version of every document. Tools before 0.5.0 refuse it, and would otherwise restore retracted records as visible. A document
+     * of an earlier version only lacks fields.
      */
-    static final int POSSIBLE_LOSSES_VERSION = 4;
+    static final int LATEST_VERSION = 4;
 
     private static final int MAGIC = 0x544d424b; // "TMBK"
     private static final int HEADER_BYTES = 2 * Integer.BYTES;

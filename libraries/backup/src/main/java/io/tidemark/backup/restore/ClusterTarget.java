@@ -58,8 +58,6 @@ import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
 final class ClusterTarget implements RestoreTarget, GroupTarget {
-    private static final int MIN_RACKS_FEATURE_LEVEL = 11;
-    private static final int OFFSET_GAPS_FEATURE_LEVEL = 12;
     private static final String LOG_ENDS_TIMEOUT_MS = "10000";
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
@@ -103,19 +101,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
                 admin.describeTopics(List.of()),
                 active,
                 rackCount(brokers),
-                hasTier(),
-                hasOffsetGaps());
-    }
-
-    private boolean hasOffsetGaps() {
-        try {
-            return admin.describeQuorum().getFeatureLevel() >= OFFSET_GAPS_FEATURE_LEVEL;
-        } catch (TidemarkException e) {
-            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
-                throw e;
-            }
-            return false;
-        }
+                hasTier());
     }
 
     @Override
@@ -172,12 +158,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
                 .filter(rack -> !rack.isEmpty())
                 .distinct()
                 .count();
-        try {
-            return racks > 1 && admin.describeQuorum().getFeatureLevel() >= MIN_RACKS_FEATURE_LEVEL ? (int) racks : 1;
-        } catch (TidemarkException unknownLevel) {
-            // If the level is too low, the creation of the topic reports it.
-            return (int) racks;
-        }
+        return (int) Math.max(1, racks);
     }
 
     private OptionalLong usableBytes(List<BrokerDescription> brokers) {

@@ -280,7 +280,6 @@ final class BackupLoop implements AutoCloseable {
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             users.save(beforeMs);
-            capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             capture.onDescribed(source::description, found, afterMs);
             capture.onRetractions(retractions, source::description, beforeMs);

@@ -24,7 +24,7 @@ import java.util.UUID;
 /**
  * Finds a start from older data even if no log that the backup had read was affected. The repository keeps the cluster's position in its
  * history, which such a cluster lacks. It also keeps what the cluster has recorded of the backup, which only advances. That covers
- * feature levels below 12, and the report that follows the last position.
+ * a repository without a position, and the report that follows the last position.
  */
 final class ClusterWitness {
     private static final int TOPICS_MAX = 4;
@@ -68,7 +68,6 @@ final class ClusterWitness {
         if (now.getTermStartedMs() > known.termStartedMs()
                 || (now.getTermId() == known.termId() && now.getIndex() > known.index())) {
             Author.Position position = new Author.Position(now.getTermId(), now.getTermStartedMs(), now.getIndex());
-            // Only a cluster at feature level 12 has a position.
             seen = new Author.Cluster(seen.brokers(), seen.location(), seen.reportedMs(), true, position);
             writer.setCluster(seen);
         }
@@ -111,8 +110,7 @@ final class ClusterWitness {
     }
 
     private void set(List<String> brokers, String location, Map<UUID, Long> reportedMs) {
-        seen = new Author.Cluster(
-                brokers, location, reportedMs, seen.allowsVersion4() || source.allowsVersion4(), seen.position());
+        seen = new Author.Cluster(brokers, location, reportedMs, true, seen.position());
         writer.setCluster(seen);
     }
 }

@@ -186,16 +186,6 @@ public interface BackupSource extends AutoCloseable {
         return exclusions().stream().map(WarningCode.OTHER_EXCLUSION::of).toList();
     }
 
-    /** False while the cluster can still be rolled back to a release that refuses a repository with merged gaps. */
-    default boolean allowsMergedGaps() {
-        return true;
-    }
-
-    /** False while the cluster can still be rolled back to a release that refuses a repository of format version 4. */
-    default boolean allowsVersion4() {
-        return true;
-    }
-
     /** All ACLs, in a stable order; nothing if the source does not support them. */
     default Optional<List<Acl>> acls() {
         return Optional.empty();

@@ -55,10 +55,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a Tidemark cluster through the client API. */
 public final class ClusterSource implements BackupSource {
-    private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
-    private static final int TRANSACTIONS_FEATURE_LEVEL = 9;
-    private static final int MERGED_GAPS_FEATURE_LEVEL = 11;
-    private static final int POSSIBLE_LOSSES_FEATURE_LEVEL = 12;
     private static final long CLOCK_CHECK_MS = 60_000;
 
     private final Admin admin;
@@ -67,7 +63,6 @@ public final class ClusterSource implements BackupSource {
     private final LeaderReads reads;
     private @Nullable String clusterId;
     private int brokerCount = 1;
-    private int featureLevel;
     private long clockOffsetMs;
     private long nextClockCheckMs = Long.MIN_VALUE;
     private Map<UUID, TopicSettings> listed = Map.of();
@@ -96,18 +91,11 @@ public final class ClusterSource implements BackupSource {
     public String clusterId() {
         if (clusterId == null) {
             String id = admin.describeCluster().getClusterId();
-            int level = admin.describeQuorum().getFeatureLevel();
             if (id.isEmpty()) {
                 throw staleMetadata();
             }
-            if (level < ARRIVAL_TIMES_FEATURE_LEVEL) {
-                throw new BackupException(
-                        BackupException.Kind.REFUSED,
-                        "A backup needs feature level " + ARRIVAL_TIMES_FEATURE_LEVEL + ", but the cluster is at level "
-                                + level + ". Upgrade all nodes, then run 'tidemark features upgrade'.");
-            }
+            retractions.refuseOlderCluster("back up cluster " + id);
             clusterId = id;
-            featureLevel = level;
         }
         return clusterId;
     }
@@ -207,35 +195,9 @@ public final class ClusterSource implements BackupSource {
         return true;
     }
 
-    /** A backup holds only decided transactions, and needs no coordinator's state. Before they existed, the name was a user's. */
-    private boolean isTransactionState(String topic) {
-        return topic.equals(ReservedNames.TRANSACTION_TOPIC) && hasLevel(TRANSACTIONS_FEATURE_LEVEL);
-    }
-
-    @Override
-    public boolean allowsMergedGaps() {
-        return allowsFormat(MERGED_GAPS_FEATURE_LEVEL);
-    }
-
-    @Override
-    public boolean allowsVersion4() {
-        return allowsFormat(POSSIBLE_LOSSES_FEATURE_LEVEL);
-    }
-
-    private boolean allowsFormat(int level) {
-        try {
-            return hasLevel(level);
-        } catch (TidemarkException unknown) {
-            // A backup continues while the quorum is down, and can use the newer format later.
-            return false;
-        }
-    }
-
-    private boolean hasLevel(int wanted) {
-        if (featureLevel < wanted) {
-            featureLevel = admin.describeQuorum().getFeatureLevel();
-        }
-        return featureLevel >= wanted;
+    /** A backup holds only decided transactions, and needs no coordinator's state. */
+    private static boolean isTransactionState(String topic) {
+        return topic.equals(ReservedNames.TRANSACTION_TOPIC);
     }
 
     private boolean isUnlisted(Missing partition) {

@@ -45,8 +45,6 @@ public final class ModelSource implements BackupSource {
     private long startedMs = nowMs;
     private ClusterHistory history = ClusterHistory.getDefaultInstance();
     private boolean unreachable;
-    private boolean allowsMergedGaps = true;
-    private boolean allowsVersion4 = true;
 
     public ModelSource(String clusterId) {
         this.clusterId = clusterId;
@@ -163,24 +161,6 @@ public final class ModelSource implements BackupSource {
 
     public void setUnreachable(boolean down) {
         unreachable = down;
-    }
-
-    public void setAllowsMergedGaps(boolean allowed) {
-        allowsMergedGaps = allowed;
-    }
-
-    @Override
-    public boolean allowsMergedGaps() {
-        return allowsMergedGaps;
-    }
-
-    public void setAllowsVersion4(boolean allowed) {
-        allowsVersion4 = allowed;
-    }
-
-    @Override
-    public boolean allowsVersion4() {
-        return allowsVersion4;
     }
 
     public BackupProgress backUp(ObjectStore store) {

@@ -70,22 +70,6 @@ class ManyGapsTest {
     }
 
     @Test
-    void theReleasedFormatKeepsEveryPointUntilTheFeatureLevelIsRaised() {
-        source.setAllowsMergedGaps(false);
-        purgeBetweenRuns(18);
-
-        assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
-                .allMatch(prefix -> newestVersion(prefix) == 1);
-        assertRestorable(points);
-
-        source.setAllowsMergedGaps(true);
-        purgeBetweenRuns(1);
-
-        assertThat(newestVersion(Layout.CHECKPOINTS)).isEqualTo(3);
-        assertRestorable(points);
-    }
-
-    @Test
     @Tag("full")
     void gapsFromCompactionDoNotSpreadEither() {
         ModelLog users = source.define("users", 1, Map.of("cleanup.policy", "compact,delete"));

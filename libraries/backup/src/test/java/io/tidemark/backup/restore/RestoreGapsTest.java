@@ -25,7 +25,6 @@ class RestoreGapsTest extends TransactionalSource {
     private final TargetModel target = new TargetModel();
 
     RestoreGapsTest() {
-        target.hasOffsetGaps = true;
         debits.configs.put(OffsetGaps.CONFIG, "1000");
         source.backUp();
     }
@@ -151,15 +150,6 @@ class RestoreGapsTest extends TransactionalSource {
         assertThat(gapsAfter(LATEST.withRename("debits", "copy"), "copy")).isEmpty();
         assertThat(gapsAfter(LATEST.withScratchPrefix("restore-drill."), "restore-drill.debits"))
                 .isEmpty();
-    }
-
-    @Test
-    void aClusterBelowTheFeatureLevelGetsNeitherTheGapNorItsConfig() {
-        target.hasOffsetGaps = false;
-
-        assertThat(plan().warnings()).anyMatch(warning -> warning.contains("debits loses fork.offset.gap"));
-        assertThat(gapsAfter(LATEST, "debits")).isEmpty();
-        assertThat(target.topic("debits").view().configs()).doesNotContainKey(OffsetGaps.CONFIG);
     }
 
     @Test

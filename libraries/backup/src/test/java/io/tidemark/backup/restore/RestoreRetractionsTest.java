@@ -358,22 +358,6 @@ class RestoreRetractionsTest extends TransactionalSource {
     }
 
     @Test
-    void aTargetThatCannotHideRecordsIsRefusedOnlyIfItWouldGetSome() {
-        long beforeMs = writePlain(0);
-        writePlain(1);
-        list(retraction(1, 2));
-        target.hasRetractions = false;
-        Restore restore = Restore.prepare(source.repository(), target, LATEST);
-
-        assertThat(restore.plan().refusals())
-                .extracting(PlanWarning::getCode)
-                .containsExactly("RETRACTIONS_UNSUPPORTED");
-        assertThatThrownBy(restore::run).hasMessageContaining("feature level 12");
-        Restore.prepare(source.repository(), target, LATEST.withTime(beforeMs)).run();
-        assertThat(visible()).containsExactly(0L);
-    }
-
-    @Test
     void aTopicWithHiddenRecordsIsNotCompacted() {
         writePlain(0);
         list(retraction(0, 1));

@@ -57,8 +57,6 @@ class TargetModel implements RestoreTarget {
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
-    boolean hasOffsetGaps;
-    boolean hasRetractions;
     /** The end that a topic reports, given its name and its real end; -1 if it is offline. */
     ToLongBiFunction<String, Long> reportedEnd = (name, end) -> end;
 
@@ -125,14 +123,13 @@ class TargetModel implements RestoreTarget {
                 topics.stream().map(topic -> topic.description.build()).toList(),
                 activeGroups,
                 1,
-                false,
-                hasOffsetGaps);
+                false);
     }
 
     @Override
     public ListRetractionsResponse retractions() {
         return ListRetractionsResponse.newBuilder()
-                .setSupported(hasRetractions)
+                .setSupported(true)
                 .addAllRetractions(retractions)
                 .build();
     }

@@ -70,20 +70,11 @@ class UnreadRecordsTest {
         assertThat(plan(".*", last.lastRestorableMs()).omissions()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void olderReleasesMustRefuseAPossibleLossOnceTheFeatureLevelAllowsThat(boolean isRaised) {
+    @Test
+    void everyCommitHasTheVersionThatOlderToolsRefuse() {
         MemoryStore own = new MemoryStore();
-        source.setAllowsVersion4(isRaised);
         source.backUp(own);
-        assertThat(newestVersion(own)).isLessThan(4);
-
-        b.fill(10);
-        a.rollBack(5);
-        b.rollBack(10);
-        source.backUp(own);
-
-        assertThat(newestVersion(own) == 4).isEqualTo(isRaised);
+        assertThat(newestVersion(own)).isEqualTo(4);
     }
 
     private static int newestVersion(MemoryStore store) {

@@ -55,19 +55,19 @@ public interface Admin extends AutoCloseable {
      */
     TopicDescription createTopic(String name, int partitionCount, int replicationFactor, Map<String, String> configs);
 
-    /** Creates a topic that has a state, owner, origins and cleanup hold from the start. Requires feature level 5. */
+    /** Creates a topic that has a state, owner, origins and cleanup hold from the start. */
     default TopicDescription createTopic(CreateTopicRequest topic, TopicStatus status) {
         throw new UnsupportedOperationException("this Admin does not support topic states");
     }
 
-    /** Changes the states, cleanup holds and names of topics, all or none. Requires feature level 5. */
+    /** Changes the states, cleanup holds and names of topics, all or none. */
     default void alterTopics(List<TopicAlteration> alterations) {
         throw new UnsupportedOperationException("this Admin does not support topic states");
     }
 
     /**
      * Renames a topic, keeping its records, configs and committed offsets. To clients that use the old name, the topic
-     * appears deleted. Requires feature level 5.
+     * appears deleted.
      */
     default void renameTopic(String name, String newName) {
         alterTopics(List.of(TopicAlteration.newBuilder()
@@ -105,7 +105,7 @@ public interface Admin extends AutoCloseable {
 
     /**
      * The cluster's position in its history, its restarts since an earlier position, and whether it has lost that one in a start from
-     * older disks. An empty position asks for all restarts. The result is empty below feature level 12.
+     * older disks. An empty position asks for all restarts.
      */
     default ClusterHistory describeHistory(HistoryPosition since) {
         return ClusterHistory.getDefaultInstance();
@@ -224,13 +224,13 @@ public interface Admin extends AutoCloseable {
 
     /**
      * Records results of a backup run or a restore drill for {@link #describeBackups}. Each call writes to the metadata
-     * log, so call it at most every few minutes. Requires feature level 5.
+     * log, so call it at most every few minutes.
      */
     default void recordBackups(List<BackupStatus> statuses) {
         throw new UnsupportedOperationException("this Admin implementation does not record backups");
     }
 
-    /** The last recorded backup and restore drill of each topic. Marked as not supported by older clusters. */
+    /** The last recorded backup and restore drill of each topic. */
     default DescribeBackupsResponse describeBackups() {
         return DescribeBackupsResponse.getDefaultInstance();
     }
@@ -245,7 +245,7 @@ public interface Admin extends AutoCloseable {
         return List.of();
     }
 
-    /** Takes one step of a leader-loss drill and returns the name of its canary topic. Requires feature level 6. */
+    /** Takes one step of a leader-loss drill and returns the name of its canary topic. */
     default String changeDrill(ChangeDrillRequest step) {
         throw new UnsupportedOperationException("this Admin does not support drills");
     }

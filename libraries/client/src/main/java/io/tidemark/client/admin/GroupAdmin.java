@@ -88,7 +88,7 @@ public interface GroupAdmin extends AutoCloseable {
 
     /**
      * Sets start offsets of a share group without members, creating the group if necessary. All records from there are delivered
-     * again, except for those that an offset's share state marks as finished. Needs feature level 11.
+     * again, except for those that an offset's share state marks as finished.
      *
      * @param offsets each names its topic, partition and offset, and may have a state from {@link #describeGroup}
      */
@@ -97,7 +97,7 @@ public interface GroupAdmin extends AutoCloseable {
     }
 
     /**
-     * Sets configs of a group and returns others to their defaults, atomically. The group need not exist. Needs feature level 11.
+     * Sets configs of a group and returns others to their defaults, atomically. The group need not exist.
      * A call without changes only checks the permission.
      */
     default void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {

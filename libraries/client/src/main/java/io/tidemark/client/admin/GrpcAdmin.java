@@ -98,7 +98,7 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public MirrorAdmin mirrors() {
-        return new MirrorAdmin(calls, timeoutMs, () -> describeQuorum().getFeatureLevel());
+        return new MirrorAdmin(calls, timeoutMs);
     }
 
     @Override

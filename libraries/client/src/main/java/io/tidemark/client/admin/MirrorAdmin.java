@@ -3,7 +3,6 @@ package io.tidemark.client.admin;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_ABORT;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
@@ -44,7 +43,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 
 /**
  * Manages the links that copy topics into a cluster; see {@link Admin#mirrors}. Thread-safe. Failures are reported with
@@ -52,34 +50,21 @@ import java.util.function.IntSupplier;
  */
 public final class MirrorAdmin {
     private static final int POLL_MS = 25;
-    private static final int OPERATIONS_FEATURE_LEVEL = 8;
-    private static final int ACCESS_FEATURE_LEVEL = 11;
-    private static final int REDIRECT_FEATURE_LEVEL = 11;
 
     /** A broker needs five seconds to find that the source is unreachable. */
     private static final int SOURCE_ATTEMPT_MS = 20_000;
 
     private final AnyNodeCalls calls;
     private final int timeoutMs;
-    private final IntSupplier featureLevel;
 
-    MirrorAdmin(AnyNodeCalls calls, int timeoutMs, IntSupplier featureLevel) {
-        this.featureLevel = featureLevel;
+    MirrorAdmin(AnyNodeCalls calls, int timeoutMs) {
         this.calls = calls;
         this.timeoutMs = timeoutMs;
     }
 
     /** Creates a link. Fails if the source is unreachable or is this cluster. Succeeds if an identical link exists. */
     public MirrorDescription create(MirrorSpec spec) {
-        if (spec.getRedirectClients()) {
-            requireLevel("create mirror " + spec.getName(), REDIRECT_FEATURE_LEVEL);
-        }
-        if (spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0) {
-            requireOperations("create mirror " + spec.getName());
-        }
-        if (spec.hasAccess()) {
-            requireLevel("create mirror " + spec.getName(), ACCESS_FEATURE_LEVEL);
-        }
+        OlderClusters.refuse(calls, timeoutMs, "create mirror " + spec.getName());
         return call(
                 "create mirror " + spec.getName(),
                 MirrorServiceGrpc.getCreateMirrorMethod(),
@@ -132,22 +117,7 @@ public final class MirrorAdmin {
 
     /** Changes the settings that are present in the request. */
     public MirrorDescription alter(AlterMirrorRequest request) {
-        if (request.hasRedirectClients()) {
-            requireLevel("alter mirror " + request.getName(), REDIRECT_FEATURE_LEVEL);
-        }
-        if (request.toBuilder()
-                        .clearName()
-                        .clearPaused()
-                        .clearThrottleBytesPerS()
-                        .clearSource()
-                        .build()
-                        .getSerializedSize()
-                > 0) {
-            requireOperations("alter mirror " + request.getName());
-        }
-        if (request.hasAccess()) {
-            requireLevel("alter mirror " + request.getName(), ACCESS_FEATURE_LEVEL);
-        }
+        OlderClusters.refuse(calls, timeoutMs, "alter mirror " + request.getName());
         return call("alter mirror " + request.getName(), MirrorServiceGrpc.getAlterMirrorMethod(), request);
     }
 
@@ -157,21 +127,6 @@ public final class MirrorAdmin {
                 .setName(name)
                 .setSplit(MirrorSplit.newBuilder().setName(newName).addAllTopics(topics))
                 .build());
-    }
-
-    /** An older broker would ignore the request's new fields and report success. */
-    private void requireOperations(String what) {
-        requireLevel(what, OPERATIONS_FEATURE_LEVEL);
-    }
-
-    private void requireLevel(String what, int level) {
-        if (featureLevel.getAsInt() < level) {
-            throw new TidemarkException(
-                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    what + ": this needs feature level " + level
-                            + "; upgrade all nodes, then run `tidemark features upgrade`",
-                    Outcome.NOT_WRITTEN);
-        }
     }
 
     /** Deletes a link. Its mirror topics become read-only; a new link of the same name and source continues them. */

@@ -36,14 +36,11 @@ public final class RetractionClient implements AutoCloseable {
     private static final int POLL_TIMEOUT_MS = 2_000;
     private static final int PAUSE_NS = 20_000_000;
 
-    /** Names no topic, so the response has only the broker's index. */
-    private static final ListRetractionsRequest PROBE =
-            ListRetractionsRequest.newBuilder().addTopicIds(ByteString.EMPTY).build();
-
     private final Connections connections;
     private final ClusterMetadata metadata;
     private final AnyNodeCalls calls;
     private final int timeoutMs;
+    private volatile boolean isCurrent;
 
     public RetractionClient(ClientConfig config) {
         this.connections = Connections.of(config);
@@ -52,7 +49,7 @@ public final class RetractionClient implements AutoCloseable {
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
     }
 
-    /** The retractions of these topics, or of all if none is given. Empty for a cluster that predates them. */
+    /** The retractions of these topics, or of all if none is given. */
     public List<Retraction> list(Collection<ByteString> topicIds) {
         return list(ListRetractionsRequest.newBuilder().addAllTopicIds(topicIds).build())
                 .getRetractionsList();
@@ -64,12 +61,6 @@ public final class RetractionClient implements AutoCloseable {
         while (!all.getNextPage().isEmpty()) {
             ListRetractionsResponse next =
                     page(request.toBuilder().setPage(all.getNextPage()).build());
-            if (!next.getSupported()) {
-                throw new TidemarkException(
-                        ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE,
-                        "list retractions: a broker with older metadata responded; try again",
-                        Outcome.NOT_WRITTEN);
-            }
             all.addAllRetractions(next.getRetractionsList())
                     .setNextPage(next.getNextPage())
                     .setMetadataIndex(Math.min(all.getMetadataIndex(), next.getMetadataIndex()));
@@ -89,15 +80,28 @@ public final class RetractionClient implements AutoCloseable {
                             timeoutMs)
                     .value();
         } catch (TidemarkException e) {
-            // Only a node that predates the RPC finds the probe invalid.
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST
-                    && (request.equals(PROBE) || !page(PROBE).getSupported())) {
-                return ListRetractionsResponse.getDefaultInstance();
+            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
+                refuseOlderCluster("list retractions");
             }
             throw e;
         }
         require(response.getError(), "list retractions: " + response.getErrorMessage());
+        if (!response.getSupported()) {
+            throw OlderClusters.refusal("list retractions");
+        }
         return response;
+    }
+
+    /**
+     * Throws unless the cluster has feature level 12. It asks only until it has succeeded once.
+     *
+     * @param what the operation, for the message
+     */
+    public void refuseOlderCluster(String what) {
+        if (!isCurrent) {
+            OlderClusters.refuse(calls, timeoutMs, what);
+            isCurrent = true;
+        }
     }
 
     /** Throws if the cluster would refuse the change. */
@@ -127,11 +131,7 @@ public final class RetractionClient implements AutoCloseable {
     }
 
     private long submit(RetractionChange change, List<Retraction> retractions, boolean validateOnly) {
-        if (!page(PROBE).getSupported()) {
-            require(
-                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "retractions need feature level 12; upgrade every node, and run `tidemark features upgrade`");
-        }
+        refuseOlderCluster("change retractions");
         ChangeRetractionsRequest request = ChangeRetractionsRequest.newBuilder()
                 .setChange(change)
                 .addAllRetractions(retractions)
@@ -161,7 +161,7 @@ public final class RetractionClient implements AutoCloseable {
                         UnaryCall.start(
                                         connections.channel(NodeAddress.of(broker.getEndpoint()), Lane.CONTROL),
                                         AdminServiceGrpc.getListRetractionsMethod(),
-                                        PROBE,
+                                        OlderClusters.PROBE,
                                         POLL_TIMEOUT_MS)
                                 .handle((response, failure) ->
                                         failure == null && response.getMetadataIndex() >= index)));

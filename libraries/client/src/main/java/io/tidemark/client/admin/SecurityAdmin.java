@@ -2,10 +2,7 @@
 package io.tidemark.client.admin;
 
 import io.grpc.MethodDescriptor;
-import io.tidemark.client.Outcome;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.AnyNodeCalls;
-import io.tidemark.security.QuotaEntity;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclFilter;
@@ -42,7 +39,7 @@ import java.util.function.Function;
 
 /**
  * Manages users, ACLs and quotas; see {@link Admin#security}. Thread-safe. Calls block and fail with {@link
- * io.tidemark.client.TidemarkException}. Changes need feature level 6, are safe to repeat, and reach other brokers
+ * io.tidemark.client.TidemarkException}. Changes are safe to repeat, and reach other brokers
  * shortly after the call returns.
  */
 public final class SecurityAdmin {
@@ -194,15 +191,7 @@ public final class SecurityAdmin {
 
     /** Applies up to 1,000 changes, all or none. */
     public void alterQuotas(List<QuotaChange> changes) {
-        // An older broker would ignore the client id and change the quota of the whole user.
-        if (changes.stream().anyMatch(QuotaEntity::needsClientQuotas)
-                && !quotas(false).getSupportsClientQuotas()) {
-            throw new TidemarkException(
-                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "alter quotas: client ids and request percentages need feature level 8; upgrade all nodes,"
-                            + " then run `tidemark features upgrade`",
-                    Outcome.NOT_WRITTEN);
-        }
+        OlderClusters.refuse(calls, timeoutMs, "alter quotas");
         change(
                 "alter quotas",
                 SecurityServiceGrpc.getAlterQuotasMethod(),

@@ -17,26 +17,19 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Sets the start offsets of share groups. A delayed call never overwrites a later one from the same instance. Thread-safe. */
 final class ShareOffsetCalls {
-    private final GroupConfigCalls configs;
+    private final AnyNodeCalls anyNode;
     private final int timeoutMs;
     private final String committerId = UUID.randomUUID().toString();
     private final AtomicLong attempts = new AtomicLong();
 
     ShareOffsetCalls(AnyNodeCalls anyNode, int timeoutMs) {
-        this.configs = new GroupConfigCalls(anyNode, timeoutMs);
+        this.anyNode = anyNode;
         this.timeoutMs = timeoutMs;
     }
 
     void set(String groupId, CoordinatorCalls coordinator, List<OffsetToCommit> offsets) {
         String what = "set the start offsets of share group " + groupId;
-        // An older broker would ignore the state, and create a consumer group.
-        if (!configs.list().getSupported()) {
-            throw new TidemarkException(
-                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    what
-                            + ": share groups need feature level 11; upgrade all nodes, then run `tidemark features upgrade`",
-                    Outcome.NOT_WRITTEN);
-        }
+        OlderClusters.refuse(anyNode, timeoutMs, what);
         List<OffsetToCommit> marked = offsets.stream()
                 .map(offset -> offset.toBuilder().setShare(offset.getShare()).build())
                 .toList();

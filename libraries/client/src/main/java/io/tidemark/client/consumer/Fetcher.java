@@ -150,8 +150,7 @@ final class Fetcher {
         FetchLink link = link(plan);
         plan.rotate(sentCounts.merge(plan.target(), 1, Integer::sum) - 1);
         int waitMs = plan.waitMs(settings);
-        CompletableFuture<FetchResponse> answer =
-                link.fetch(plan.request(settings), (long) waitMs + settings.requestTimeoutMs(), nowMs);
+        CompletableFuture<FetchResponse> answer = link.fetch(plan.request(settings), nowMs);
         OpenFetch fetch = new OpenFetch(plan, link, answer, nowMs + waitMs);
         open.put(plan.target(), fetch);
         plan.onSent();
@@ -199,9 +198,6 @@ final class Fetcher {
         }
         fetch.plan().onDone();
         long nowMs = MonotonicClock.nowMs();
-        if (failure != null && fetch.link().fallsBackAfter(failure)) {
-            return;
-        }
         if (response == null) {
             metrics.failedFetches.increment();
             onCallFailed(

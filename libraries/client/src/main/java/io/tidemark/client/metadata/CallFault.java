@@ -75,7 +75,7 @@ public record CallFault(ErrorCode code, String message, boolean isRetriable, boo
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
             return "the address does not serve this request; is it the quorum port instead of a broker's client port,"
-                    + " or an older node? (" + text + ")";
+                    + " or a node older than release 0.5.0? (" + text + ")";
         }
         return text.toString();
     }

@@ -119,7 +119,7 @@ final class MetadataQueries {
                 .thenAcceptBoth(cluster, (response, isOwnCluster) -> {
                     // The client may have moved between the two responses.
                     if (isOwnCluster && onCluster.test(node, brokers.join())) {
-                        onTopics.accept(withIndex(response, brokers.join()), round);
+                        onTopics.accept(response, round);
                     } else {
                         lastFault = node + " belongs to another cluster";
                         onOtherTopics.accept(response);
@@ -127,15 +127,6 @@ final class MetadataQueries {
                 });
         return CompletableFuture.allOf(cluster, described)
                 .whenComplete((done, failure) -> onDone(node, channel, failure));
-    }
-
-    /** A node up to 0.3.0 reports its metadata index only with the brokers, which were requested at the same time. */
-    private static DescribeTopicsResponse withIndex(DescribeTopicsResponse topics, DescribeClusterResponse cluster) {
-        return topics.getMetadataIndex() != 0
-                ? topics
-                : topics.toBuilder()
-                        .setMetadataIndex(cluster.getMetadataIndex())
-                        .build();
     }
 
     private void onDone(NodeAddress node, ManagedChannel channel, @Nullable Throwable failure) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes records and consumer offsets in transactions, one at a time. Consumers that read committed, the default, see all
- * records of a transaction or none. Requires feature level 9.
+ * records of a transaction or none.
  *
  * <p>Any thread may send, but the other methods must not be called concurrently or from a send callback. They block for at
  * most {@code max.block.ms} and fail with {@link io.tidemark.client.TidemarkException}. The code {@code

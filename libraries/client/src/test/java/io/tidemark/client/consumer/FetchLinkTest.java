@@ -33,19 +33,6 @@ class FetchLinkTest extends ConsumerFixture {
     }
 
     @Test
-    void anOldBrokerGetsUnaryCallsAndNoneCountsAsFailed() {
-        cluster.actAsOldRelease();
-        try (Consumer consumer = Consumer.create(config())) {
-            consumer.assign(List.of(FIRST));
-
-            readOneByOne(consumer, 10);
-
-            assertThat(cluster.fetchCalls()).isGreaterThanOrEqualTo(10);
-            assertThat(failedFetches(consumer)).isZero();
-        }
-    }
-
-    @Test
     void aFetchWithoutAResponseTimesOutAndTheNextUsesAnotherStream() {
         append(FIRST, Compression.NONE, 0, 1);
         cluster.ignoreFetches(true);
@@ -92,11 +79,11 @@ class FetchLinkTest extends ConsumerFixture {
         FetchRequest request = FetchRequest.getDefaultInstance();
         try (Connections connections = Connections.of(config())) {
             FetchLink link = new FetchLink(connections.channel(cluster.address(1), Lane.FETCH));
-            link.fetch(request, 10_000, 0).get();
-            link.fetch(request, 10_000, FetchLink.STREAM_AGE_MAX_MS - 1).get();
+            link.fetch(request, 0).get();
+            link.fetch(request, FetchLink.STREAM_AGE_MAX_MS - 1).get();
             assertThat(cluster.fetchCalls()).isEqualTo(1);
 
-            link.fetch(request, 10_000, FetchLink.STREAM_AGE_MAX_MS).get();
+            link.fetch(request, FetchLink.STREAM_AGE_MAX_MS).get();
 
             assertThat(cluster.fetchCalls()).isEqualTo(2);
             await().until(() -> cluster.openFetchStreams() == 1);

@@ -15,7 +15,6 @@ import io.tidemark.engine.request.share.ShareSample;
 import io.tidemark.metadata.command.AlterGroupConfigs;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -170,17 +169,15 @@ final class QueueSimulation {
     private void createDeadLetterTopic(UUID topicId) {
         world.after(150_000, null, World.FAULT, () -> {
             if (stage.quorum().image().topic(SimShares.DEAD_LETTERS) == null) {
-                SortedMap<String, String> configs = KafkaTopicConfigs.forCommand(
-                        Map.of(
-                                "errors.deadletterqueue.group.enable",
-                                "true",
-                                "cleanup.policy",
-                                "delete",
-                                "retention.bytes",
-                                "-1",
-                                "retention.ms",
-                                "-1"),
-                        FeatureLevel.LATEST);
+                SortedMap<String, String> configs = KafkaTopicConfigs.forCommand(Map.of(
+                        "errors.deadletterqueue.group.enable",
+                        "true",
+                        "cleanup.policy",
+                        "delete",
+                        "retention.bytes",
+                        "-1",
+                        "retention.ms",
+                        "-1"));
                 new Operator(stage)
                         .submit(new ClusterCommand.CreateTopic(
                                 SimShares.DEAD_LETTERS, topicId, 1, 3, configs, List.of()));

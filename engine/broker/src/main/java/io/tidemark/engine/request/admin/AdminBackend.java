@@ -126,8 +126,9 @@ public record AdminBackend(
 
     /** The command to submit once it is validated. While older voters may run, only this broker applies the limit to everyone. */
     public ClusterCommand supported(AddWithinShare command) {
-        int needed = command.user().equals(FairShare.EXEMPT) ? FeatureLevel.SAFE_DEFAULTS : FeatureLevel.STORED_SHARES;
-        return metadata.image().featureLevel() >= needed ? command : command.addition();
+        boolean isKnown = !command.user().equals(FairShare.EXEMPT)
+                || metadata.image().featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+        return isKnown ? command : command.addition();
     }
 
     /** Submits or validates a command that adds partitions, within the broker's limit and the caller's share. */
@@ -136,8 +137,7 @@ public record AdminBackend(
         String user = authorizer.shareOf(context);
         AddWithinShare command = limited(user, addition, grows);
         // A user that keeps asking beyond its share must not fill the metadata log.
-        boolean isChecked = metadata.image().featureLevel() >= FeatureLevel.STORED_SHARES;
-        CommandAnswer expected = validate(isChecked ? command : addition);
+        CommandAnswer expected = validate(command);
         CompletionStage<CommandAnswer> done = validateOnly || PartitionShares.isRefusal(expected)
                 ? CompletableFuture.completedFuture(expected)
                 : submit(supported(command));

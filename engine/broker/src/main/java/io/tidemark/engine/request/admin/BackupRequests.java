@@ -9,7 +9,6 @@ import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -98,7 +97,7 @@ public final class BackupRequests {
         backend.authorizer().require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         ClusterImage image = backend.metadata().image();
         return DescribeBackupsResponse.newBuilder()
-                .setSupported(image.featureLevel() >= FeatureLevel.TOPIC_STATES)
+                .setSupported(!image.clusterId().isEmpty())
                 .addAllStatuses(image.rows(BackupCommands.TABLE).values().stream()
                         .map(status -> status.toBuilder()
                                 .setRetractedMs(

@@ -6,12 +6,10 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BalancerBroker;
 import io.tidemark.v1.BalancerMove;
-import io.tidemark.v1.BalancerWait;
 import io.tidemark.v1.DecommissionRecord;
 import io.tidemark.v1.DescribeBalancerResponse;
 import java.util.SortedMap;
@@ -29,11 +27,6 @@ final class BalancerDescription {
                 .setSettings(BalancerCommands.settings(image))
                 .setOverrides(BalancerCommands.overrides(image))
                 .addAllWaits(BalancerCommands.status(image).getWaitsList());
-        if (image.featureLevel() < FeatureLevel.SELF_REPAIR) {
-            response.addWaits(BalancerWait.newBuilder()
-                    .setReason("the balancer needs feature level " + FeatureLevel.SELF_REPAIR
-                            + "; run 'tidemark features upgrade'"));
-        }
         replicaCounts(image).forEach((id, replicas) -> {
             BrokerImage broker = image.brokers().get(id);
             BalancerBroker.Builder described = response.addBrokersBuilder()
@@ -42,11 +35,8 @@ final class BalancerDescription {
                     .setDecommissioned(BalancerCommands.isDecommissioned(image, id))
                     .setDown(broker == null || broker.fenced())
                     .setRegistered(broker != null);
-            if (image.featureLevel() >= FeatureLevel.CHECKED_DECOMMISSIONS) {
-                DecommissionRecord row =
-                        image.rows(BalancerCommands.DECOMMISSIONS).get(id);
-                described.setTierChecked(row != null && row.getTierChecked());
-            }
+            DecommissionRecord row = image.rows(BalancerCommands.DECOMMISSIONS).get(id);
+            described.setTierChecked(row != null && row.getTierChecked());
         });
         BalancerCommands.running(image).forEach((key, goal) -> {
             TopicImage topic = requireNonNull(image.topics().get(key.topicId()));

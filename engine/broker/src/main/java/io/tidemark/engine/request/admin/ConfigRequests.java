@@ -217,7 +217,7 @@ public final class ConfigRequests {
             }
         });
         problems.addAll(KafkaTopicConfigs.problems(topicConfigs, image.featureLevel()));
-        configs.putAll(KafkaTopicConfigs.forCommand(topicConfigs, image.featureLevel()));
+        configs.putAll(KafkaTopicConfigs.forCommand(topicConfigs));
         return new Values(configs, problems);
     }
 
@@ -243,7 +243,7 @@ public final class ConfigRequests {
             return AdminBackend.noSuchTopic(request.getTopic());
         }
         List<String> problems = new ArrayList<>(values.problems);
-        if (TopicAccess.isInternal(backend.metadata().image(), request.getTopic())) {
+        if (TopicAccess.isInternal(request.getTopic())) {
             problems.addAll(internalTopicProblems(request, values.configs));
         }
         if (problems.isEmpty() && topic == null) {

@@ -30,8 +30,7 @@ public final class DrillRequests {
         try {
             DrillCommands.ChangeDrill command = DrillCommands.read(request);
             response.setCanaryTopic(command.canaryTopic());
-            // Below the feature level, the controller may be too old to explain its refusal.
-            done = backend.submit(command, backend.metadata().image().featureLevel() < command.requiredLevel());
+            done = backend.submit(command);
             if (command.action() != DrillAction.DRILL_ACTION_RENEW) {
                 done = backend.audited(context, request, done, false);
             }

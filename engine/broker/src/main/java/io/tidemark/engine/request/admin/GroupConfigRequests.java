@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.GroupConfigKey;
 import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.metadata.image.TopicImage;
@@ -106,7 +105,7 @@ public final class GroupConfigRequests {
             return response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE).build();
         }
         ClusterImage image = backend.metadata().image();
-        response.setSupported(image.featureLevel() >= FeatureLevel.GROUP_CONFIGS);
+        response.setSupported(true);
         boolean readsAll = authorizer.allows(context, Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER)
                 && authorizer.allows(context, Permission.TOPIC_READ, OffsetsTopic.NAME);
         image.rows(GroupConfigs.TABLE).forEach((groupId, row) -> {

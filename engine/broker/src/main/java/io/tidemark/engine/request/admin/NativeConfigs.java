@@ -4,7 +4,6 @@ package io.tidemark.engine.request.admin;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TierConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +21,8 @@ final class NativeConfigs {
         configs.forEach((name, value) -> (followsKafka(name) ? kafka : own).put(name, value));
     }
 
-    /** Below the feature level, Kafka's rules would drop a config instead of storing it. */
-    private boolean followsKafka(String name) {
-        return featureLevel >= FeatureLevel.KAFKA_CONFIGS
-                && KafkaTopicConfigs.key(name) != null
+    private static boolean followsKafka(String name) {
+        return KafkaTopicConfigs.key(name) != null
                 && !TierConfigs.NAMES.contains(name)
                 && !KafkaTopicConfigs.OWN_LEVELS.containsKey(name);
     }
@@ -39,7 +36,7 @@ final class NativeConfigs {
     /** The configs in the form that the controller expects. */
     SortedMap<String, String> forCommand() {
         SortedMap<String, String> command = TopicConfigs.canonical(own);
-        command.putAll(KafkaTopicConfigs.forCommand(kafka, featureLevel));
+        command.putAll(KafkaTopicConfigs.forCommand(kafka));
         return command;
     }
 }

@@ -16,7 +16,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -76,9 +75,7 @@ public final class RetractionRequests {
                 bytes += shown.getSerializedSize();
             }
         }
-        return response.setMetadataIndex(image.index())
-                .setSupported(image.featureLevel() >= FeatureLevel.RETRACTIONS)
-                .build();
+        return response.setMetadataIndex(image.index()).setSupported(true).build();
     }
 
     private @Nullable TopicImage visible(RequestContext context, ClusterImage image, Retraction row) {
@@ -117,7 +114,7 @@ public final class RetractionRequests {
             boolean isCopy = request.getChange() == RETRACTION_CHANGE_COPY;
             authorizer.require(context, isCopy ? Permission.TOPIC_IMPORT : Permission.TOPIC_DELETE, topic.name());
             TopicAccess.requireUnmoved(context, image, Stream.of(topic.name()));
-            if (TopicAccess.isInternal(image, topic.name())) {
+            if (TopicAccess.isInternal(topic.name())) {
                 return refuse(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST, "the records of an internal topic cannot be retracted");
             } else if (isCopy && topic.state() != TopicState.TOPIC_STATE_RESTORING) {

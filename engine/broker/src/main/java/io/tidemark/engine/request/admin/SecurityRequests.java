@@ -18,7 +18,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.Acls;
 import io.tidemark.security.QuotaEntity;
@@ -195,7 +194,7 @@ public final class SecurityRequests {
                         request.getWithClientIds()
                                 ? image.rows(ClientQuotaRules.TABLE).values()
                                 : List.of())
-                .setSupportsClientQuotas(image.featureLevel() >= FeatureLevel.CLIENT_QUOTAS)
+                .setSupportsClientQuotas(true)
                 .build();
     }
 

@@ -31,10 +31,7 @@ final class TopicCreation {
     /** As {@link #toCommand}, with the configs under Kafka's rules. */
     ClusterCommand.CreateTopic toKafkaCommand(CreateTopicRequest request, UUID topicId) {
         ClusterCommand.CreateTopic plain = toCommand(request, topicId);
-        return withConfigs(
-                plain,
-                KafkaTopicConfigs.forCommand(
-                        plain.configs(), parts.metadata().image().featureLevel()));
+        return withConfigs(plain, KafkaTopicConfigs.forCommand(plain.configs()));
     }
 
     private static ClusterCommand.CreateTopic withConfigs(

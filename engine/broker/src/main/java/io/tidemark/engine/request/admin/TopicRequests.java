@@ -212,7 +212,7 @@ public final class TopicRequests {
         if (!newName.isEmpty()) {
             TopicStateRequests.authorizeRename(authorizer, context, topic.name(), newName);
             if (image.featureLevel() < FeatureLevel.SAFE_DEFAULTS
-                    || TopicAccess.isInternal(image, topic.name())
+                    || TopicAccess.isInternal(topic.name())
                     || TopicAccess.isInternal(newName)) {
                 return AdminBackend.refuse(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
@@ -247,7 +247,7 @@ public final class TopicRequests {
 
     private CompletionStage<CommandAnswer> addPartitions(
             RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
-        if (TopicAccess.isInternal(backend.metadata().image(), request.getTopic())) {
+        if (TopicAccess.isInternal(request.getTopic())) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST,
                     "cannot add partitions to " + request.getTopic() + ": its coordinators would lose their state");

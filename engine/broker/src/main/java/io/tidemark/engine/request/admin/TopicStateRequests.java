@@ -132,7 +132,7 @@ public final class TopicStateRequests {
             }
             authorize(context, topic, alteration);
             names.add(topic.name());
-            if (TopicAccess.isInternal(image, topic.name()) || TopicAccess.isInternal(alteration.getNewName())) {
+            if (TopicAccess.isInternal(topic.name()) || TopicAccess.isInternal(alteration.getNewName())) {
                 return AdminBackend.refuse(
                         ERROR_CODE_INVALID_REQUEST,
                         "the name and state of an internal topic cannot be changed or taken over");

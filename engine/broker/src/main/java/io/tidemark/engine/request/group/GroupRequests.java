@@ -22,7 +22,6 @@ import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.coordinator.ConsumerTimes;
 import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.metadata.image.TopicImage;
@@ -173,12 +172,6 @@ public final class GroupRequests {
         String groupId = request.getGroupId();
         admit(context, Permission.GROUP_READ, groupId);
         request.getTopicsList().forEach(topic -> authorizer.require(context, Permission.TOPIC_DESCRIBE, topic));
-        if (image.get().featureLevel() < FeatureLevel.SHARE_GROUPS) {
-            return CompletableFuture.completedFuture(ShareHeartbeatResponse.newBuilder()
-                    .setError(ShareRequests.UNSUPPORTED.error())
-                    .setErrorMessage(ShareRequests.UNSUPPORTED.message())
-                    .build());
-        }
         ShareRequests shares = part(ShareRequests.class);
         return kafka().submit(context, ShareHeartbeats.toRequest(context, request, shares.maxMembers()))
                 .thenApply(reply -> ShareHeartbeats.toResponse(reply, wire(context))
@@ -213,8 +206,8 @@ public final class GroupRequests {
                     image.get(),
                     request.getOffsetsList().stream().map(offset -> nameOf(offset.getTopic(), offset.getTopicId())));
         }
-        OffsetCommitCall call = new OffsetCommitCall(
-                request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        OffsetCommitCall call =
+                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         GroupRequest.Commit commit = call.toRequest(clock.wallMs());
         CommitSender sender = new CommitSender(context, request.getGroupId(), request.getMemberId(), false);
         return (call.isReset() ? CompletableFuture.completedFuture(commit.offsets()) : mark(sender, commit.offsets()))
@@ -244,8 +237,8 @@ public final class GroupRequests {
         transactional.admit(context, transactionalId, groupId);
         GroupValidation.checkId("group_id", groupId);
         GroupValidation.check(request);
-        OffsetCommitCall call = new OffsetCommitCall(
-                request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        OffsetCommitCall call =
+                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         Refusal invalid = call.refusalInTransaction();
         if (invalid != null) {
             return CompletableFuture.completedFuture(OffsetCommitCall.failed(invalid));
@@ -371,7 +364,7 @@ public final class GroupRequests {
 
     /** Kafka clients can commit under the empty id, so the calls that mirrors and restores make accept it. */
     private void admit(RequestContext context, Permission permission, String groupId, boolean allowsEmptyId) {
-        if (!groupId.isEmpty() || !allowsEmptyId || image.get().featureLevel() < FeatureLevel.EMPTY_GROUP_ID) {
+        if (!groupId.isEmpty() || !allowsEmptyId) {
             GroupValidation.checkId("group_id", groupId);
         }
         authorizer.require(context, permission, groupId);

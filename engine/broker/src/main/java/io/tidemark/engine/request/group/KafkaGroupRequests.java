@@ -3,7 +3,6 @@ package io.tidemark.engine.request.group;
 
 import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.Group;
-import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
@@ -15,7 +14,6 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.coordinator.ConsumerTimes;
 import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.DeleteGroupRequest;
@@ -55,7 +53,7 @@ public final class KafkaGroupRequests {
 
     /** When an offset expires that is committed with this retention time, which is -1 for the broker's. */
     public long expireTimestampMs(long wallMs, long retentionMs) {
-        return retentionMs == -1 || image.get().featureLevel() < FeatureLevel.KAFKA_GROUP_MIGRATION
+        return retentionMs == -1
                 ? CommittedOffset.NO_EXPIRY_TIME
                 : wallMs + Math.min(Math.max(0, retentionMs), Long.MAX_VALUE - wallMs);
     }
@@ -80,19 +78,8 @@ public final class KafkaGroupRequests {
     public CompletionStage<GroupReply> submit(RequestContext context, KafkaGroupRequest request) {
         admit(context, Permission.GROUP_READ, request.groupId());
         GroupValidation.check(request);
-        if (!(request instanceof KafkaGroupRequest.CommitOffsets)
-                || image.get().featureLevel() < FeatureLevel.EMPTY_GROUP_ID) {
+        if (!(request instanceof KafkaGroupRequest.CommitOffsets)) {
             GroupValidation.checkId("group_id", request.groupId());
-        }
-        // An older broker would skip the members' records, and hand out their partitions again as coordinator.
-        int level = request instanceof KafkaGroupRequest.ShareHeartbeat
-                ? FeatureLevel.SHARE_GROUPS
-                : FeatureLevel.KAFKA_PROTOCOL;
-        if (image.get().featureLevel() < level) {
-            return CompletableFuture.completedFuture(new GroupReply.Failed(
-                    GroupError.COORDINATOR_NOT_AVAILABLE,
-                    (request instanceof KafkaGroupRequest.ShareHeartbeat ? "share" : "Kafka")
-                            + " groups need feature level " + level + "; finish the cluster's upgrade"));
         }
         return send(context, request);
     }

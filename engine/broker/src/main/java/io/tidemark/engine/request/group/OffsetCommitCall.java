@@ -8,8 +8,6 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.TopicAccess;
-import io.tidemark.engine.request.share.ShareRequests;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.CommitOffsetsRequest;
@@ -39,21 +37,17 @@ final class OffsetCommitCall {
     /** One offset to commit; without a key it is refused. */
     private record Wanted(OffsetToCommit offset, @Nullable PartitionKey key, ErrorCode error, String message) {}
 
-    OffsetCommitCall(
-            CommitOffsetsRequest request, int featureLevel, Function<PartitionRef, TopicAccess.Resolved> topics) {
+    OffsetCommitCall(CommitOffsetsRequest request, Function<PartitionRef, TopicAccess.Resolved> topics) {
         this.request = request;
-        request.getOffsetsList().forEach(offset -> wanted.add(check(offset, featureLevel, topics)));
+        request.getOffsetsList().forEach(offset -> wanted.add(check(offset, topics)));
     }
 
-    private Wanted check(OffsetToCommit offset, int featureLevel, Function<PartitionRef, TopicAccess.Resolved> topics) {
+    private Wanted check(OffsetToCommit offset, Function<PartitionRef, TopicAccess.Resolved> topics) {
         if (offset.getOffset() < 0) {
             return refused(offset, "the offset must not be negative");
         }
         if (offset.getMetadata().length() > METADATA_MAX_CHARS) {
             return refused(offset, "metadata must have at most " + METADATA_MAX_CHARS + " characters");
-        }
-        if (offset.hasShare() && featureLevel < FeatureLevel.SHARE_GROUPS) {
-            return new Wanted(offset, null, ShareRequests.UNSUPPORTED.error(), ShareRequests.UNSUPPORTED.message());
         }
         String problem = ShareStates.problem(offset.getOffset(), offset.getShare());
         if (problem != null) {

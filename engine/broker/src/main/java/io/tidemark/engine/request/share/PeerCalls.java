@@ -15,7 +15,6 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.BrokerImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.OpenedShareState;
@@ -70,7 +69,7 @@ final class PeerCalls {
     /** May be called on any thread. */
     void serve(TransactionCall call, Consumer<TransactionResult> done) {
         ShareStateCall change = call.getShareState();
-        if (parts.image().featureLevel() < FeatureLevel.SHARE_GROUPS) {
+        if (parts.image().index() < 0) {
             done.accept(UNREACHABLE);
         } else if (call.hasShareStart()) {
             done.accept(agrees(call.getShareStart()) ? Results.DONE : UNREACHABLE);

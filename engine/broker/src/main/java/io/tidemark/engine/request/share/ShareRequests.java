@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.share;
 
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
-
 import io.tidemark.engine.group.share.ShareSettings;
 import io.tidemark.engine.group.share.ShareTotals;
 import io.tidemark.engine.memory.MemoryPool;
@@ -12,7 +10,6 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.ShareFetchRequest;
@@ -36,11 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class ShareRequests {
     /** The longest {@code max_wait_ms}. */
     public static final int WAIT_MAX_MS = 60_000;
-
-    /** The refusal below the feature level of share groups. */
-    public static final Refusal UNSUPPORTED = new Refusal(
-            ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-            "share groups need feature level " + FeatureLevel.SHARE_GROUPS + "; finish the cluster's upgrade");
 
     private static final int REQUEST_BYTES = 4_096;
     private static final int PARTITION_BYTES = 512;
@@ -145,8 +137,6 @@ public final class ShareRequests {
         Refusal denied = parts.path().authorizer().check(context, Permission.GROUP_READ, request.getGroupId());
         if (denied != null) {
             return denied;
-        } else if (parts.image().featureLevel() < FeatureLevel.SHARE_GROUPS) {
-            return UNSUPPORTED;
         } else if (!isId(request.getGroupId()) || !isId(request.getMemberId())) {
             return Refusal.invalid(
                     "the group id and the member id must have 1 to " + ControlLimits.NAME_MAX_CHARS + " characters");

@@ -101,10 +101,7 @@ public final class TransactionRequests {
         LeaderHint coordinator = coordinatorOf(context, request.getTransactionalId());
         FindCoordinatorResponse.Builder response =
                 FindCoordinatorResponse.newBuilder().setCoordinator(coordinator);
-        TransactionResult refusal = host.unsupported();
-        if (refusal != null) {
-            response.setError(refusal.getError()).setErrorMessage(refusal.getErrorMessage());
-        } else if (host.hasWithdrawnFrom(TransactionTopic.partitionOf(image.get(), request.getTransactionalId()))) {
+        if (host.hasWithdrawnFrom(TransactionTopic.partitionOf(image.get(), request.getTransactionalId()))) {
             // With this error, a client asks another node.
             response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
                     .setErrorMessage(

@@ -67,7 +67,6 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         BaseSnapshots bases = new BaseSnapshots(place);
         this.folds = new ProducerReplay(place, bases);
         this.digests = bases.digests();
-        configureDigests(config);
         this.onClosed = onClosed;
         this.reader = new LogReader(place.identity(), state::view, BlockSize.initial(config));
         this.housekeeping = new Housekeeping(place, state, bases, recovery.listed(), this::releaseIfResting);
@@ -316,13 +315,6 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         LogConfig config = place.parts().volume().fit(given);
         segmentBytes = config.segmentBytes();
         appender.configure(config);
-        configureDigests(config);
-    }
-
-    private void configureDigests(LogConfig config) {
-        if (config.savesDigests()) {
-            digests.kept().allowSaving();
-        }
     }
 
     @Override

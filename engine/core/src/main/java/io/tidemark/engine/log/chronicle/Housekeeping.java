@@ -170,7 +170,7 @@ final class Housekeeping {
             deleteNext();
         }
         deleteOldBases();
-        // A full disk or the feature level may have prevented this earlier.
+        // A full disk may have prevented this earlier.
         bases.digests().kept().save();
     }
 

@@ -19,7 +19,6 @@ final class MemoryDigests implements KeptDigests.Storage {
     /** @param segments a live view of the log's segments */
     MemoryDigests(List<MemorySegment> segments) {
         this.segments = segments;
-        kept.allowSaving();
     }
 
     /** Digests the batches that the producer state at an offset remembers. */

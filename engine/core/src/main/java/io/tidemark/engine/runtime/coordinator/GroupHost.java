@@ -20,7 +20,6 @@ import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.GroupConfigs;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SecurityTables;
@@ -153,9 +152,6 @@ public final class GroupHost implements ImageListener {
     }
 
     private void follow(ClusterImage image) {
-        if (image.featureLevel() >= FeatureLevel.STORED_SHARES) {
-            budget.storeUsers();
-        }
         HostedCoordinator.follow(
                 hosted,
                 image.topic(OffsetsTopic.NAME),
@@ -251,9 +247,6 @@ public final class GroupHost implements ImageListener {
                 // The caller may know of a topic or a fork that was recorded since the last tick.
                 if (needsNewestTopics(request) || refreshes.isDue()) {
                     refreshTopics();
-                }
-                if (metadata.image().featureLevel() >= FeatureLevel.KAFKA_GROUP_MIGRATION) {
-                    groups.allowMigration();
                 }
                 budget.onBehalfOf(
                         user, () -> groups.onRequest(request, answer -> counted.accept(explained(user, answer))));

@@ -123,10 +123,6 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
         };
     }
 
-    void allowMigration() {
-        coordinator.allowMigration();
-    }
-
     void onTopics(GroupTopics topics) {
         guarded(() -> coordinator.onTopics(topics, now(), effects::add));
     }

@@ -9,7 +9,6 @@ import io.tidemark.engine.transaction.TransactionCoordinator;
 import io.tidemark.engine.transaction.TransactionEffect;
 import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.engine.transaction.Transactions;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.TransactionMarker;
 import io.tidemark.v1.TransactionRecord;
@@ -165,12 +164,8 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
         guarded(() -> coordinator.onTick(nowMs(), wallMs(), effects::add));
     }
 
-    void makeRoom(String user, int featureLevel) {
-        if (featureLevel >= FeatureLevel.PACKED_TRANSACTIONAL_IDS) {
-            guarded(() -> coordinator.pack(user, wallMs()));
-        } else {
-            guarded(() -> coordinator.makeRoom(user, wallMs()));
-        }
+    void pack(String user) {
+        guarded(() -> coordinator.pack(user, wallMs()));
     }
 
     @Override

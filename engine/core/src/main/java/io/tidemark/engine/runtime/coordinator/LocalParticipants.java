@@ -12,7 +12,6 @@ import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ProducerEpoch;
@@ -66,12 +65,11 @@ record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<Cl
         TopicImage topic = key == null || image.partition(key) == null
                 ? null
                 : image.topics().get(key.topicId());
-        return image.featureLevel() >= FeatureLevel.TRANSACTIONS
-                && (participant.hasGroupId()
-                        || (topic != null
-                                && !topic.isDeleted()
-                                && !topic.name().equals(OffsetsTopic.NAME)
-                                && !topic.name().equals(TransactionTopic.NAME)));
+        return participant.hasGroupId()
+                || (topic != null
+                        && !topic.isDeleted()
+                        && !topic.name().equals(OffsetsTopic.NAME)
+                        && !topic.name().equals(TransactionTopic.NAME));
     }
 
     /** For each open transaction, a marker that would abort it, and has no effect once its real marker has arrived. */

@@ -57,8 +57,7 @@ public final class OffsetsTopic {
      * @param nodeMinimum this node's min.insync.replicas; it or the cluster's default can lower the topic's minimum
      */
     static CreateTopic creation(ClusterImage image, int partitionCount, int replicationFactor, int nodeMinimum) {
-        // Below level 8, a broker that was shut down gets no replicas. Its absence must not reduce the topic to one
-        // copy.
+        // The absence of a broker that was shut down must not reduce the topic to one copy.
         int placeable = (int) image.brokers().values().stream()
                 .filter(broker -> !broker.inControlledShutdown())
                 .count();

@@ -15,7 +15,6 @@ import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -106,10 +105,6 @@ public final class TransactionCaller implements TransactionGrants {
      * failover for a few seconds. The result comes once, on any thread.
      */
     public void grant(TransactionGrant grant, Consumer<TransactionResult> done) {
-        if (latest.get().featureLevel() < FeatureLevel.TRANSACTIONS) {
-            done.accept(TransactionHost.UNSUPPORTED);
-            return;
-        }
         if (TransactionTopic.of(latest.get()) == null) {
             // A producer that has followed a switch has never looked for a coordinator here, and needs one to refuse
             // it.

@@ -3,7 +3,6 @@ package io.tidemark.engine.runtime.coordinator;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 
 import io.tidemark.engine.memory.Budget;
 import io.tidemark.engine.memory.Ledger;
@@ -22,7 +21,6 @@ import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.AbortTransactionRequest;
@@ -54,10 +52,6 @@ public final class TransactionHost implements ImageListener {
     /** The result of a request that exceeds the limit on pending requests, or its user's share of that. */
     public static final TransactionResult TOO_MANY_PENDING =
             Results.failed(ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "too many transaction requests are pending; retry");
-
-    static final TransactionResult UNSUPPORTED = Results.failed(
-            ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-            "transactions need feature level " + FeatureLevel.TRANSACTIONS + "; finalize the cluster's upgrade");
 
     private static final int REQUEST_BYTES = 256;
     private static final int PARTICIPANT_BYTES = 128;
@@ -178,18 +172,9 @@ public final class TransactionHost implements ImageListener {
         return counts;
     }
 
-    /** The error while the cluster's feature level is too low for transactions; otherwise null. */
-    public @Nullable TransactionResult unsupported() {
-        ClusterImage image = parts.metadata().image();
-        // A starting node has no metadata yet.
-        return image.brokers().containsKey(parts.brokerId()) && image.featureLevel() < FeatureLevel.TRANSACTIONS
-                ? UNSUPPORTED
-                : null;
-    }
-
     /** Asks the controller to create the state topic. The client that needs it retries. */
     public void createTopic() {
-        if (parts.metadata().image().featureLevel() >= FeatureLevel.TRANSACTIONS) {
+        if (parts.metadata().image().index() >= 0) {
             topic.create(image -> TransactionTopic.creation(image, settings));
         }
     }
@@ -218,8 +203,7 @@ public final class TransactionHost implements ImageListener {
         long nowMs = parts.clock().monotonicMs();
         if (nowMs >= nextEvictionMs) {
             nextEvictionMs = nowMs + EVICTION_INTERVAL_MS;
-            usersWithoutRoom.forEach(
-                    user -> hosted.values().forEach(each -> each.makeRoom(user, followed.featureLevel())));
+            usersWithoutRoom.forEach(user -> hosted.values().forEach(each -> each.pack(user)));
             usersWithoutRoom.clear();
         }
         hosted.values().forEach(HostedTransactions::tick);
@@ -278,25 +262,18 @@ public final class TransactionHost implements ImageListener {
         follow();
         HostedTransactions coordinator = hostedAt(TransactionTopic.partitionOf(followed, request.transactionalId()));
         if (coordinator == null) {
-            done.accept(Objects.requireNonNullElse(unsupported(), Results.NOT_COORDINATOR));
+            done.accept(Results.NOT_COORDINATOR);
         } else if (request instanceof TransactionRequest.Add add && !knowsAll(add.participants())) {
             done.accept(Results.failed(
                     ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator does not know the partition yet; retry"));
         } else {
             coordinator.onRequest(request, result -> {
-                if (result.equals(TransactionBudget.FULL) && mayMakeRoom()) {
+                if (result.equals(TransactionBudget.FULL)) {
                     usersWithoutRoom.add(user);
                 }
                 done.accept(result);
             });
         }
-    }
-
-    /** Without packing, idle ids expire to make room. A passing shortage in other budgets must not cause that. */
-    private boolean mayMakeRoom() {
-        return followed.featureLevel() >= FeatureLevel.PACKED_TRANSACTIONAL_IDS
-                || !ledger.isShort(Budget.TRANSACTION_IDS)
-                || budget.usedBytes() > budget.limitBytes() / 2;
     }
 
     /** Every later coordinator has a later image. It can then tell a deleted topic from one that it has yet to see. */
@@ -321,9 +298,7 @@ public final class TransactionHost implements ImageListener {
     private CompletionStage<Read> read(Function<ClusterImage, @Nullable PartitionKey> partition) {
         return onThread(() -> {
             HostedTransactions coordinator = hostedAt(partition.apply(followed));
-            return coordinator == null
-                    ? failedRead(Objects.requireNonNullElse(unsupported(), Results.NOT_COORDINATOR))
-                    : read(coordinator);
+            return coordinator == null ? failedRead(Results.NOT_COORDINATOR) : read(coordinator);
         });
     }
 

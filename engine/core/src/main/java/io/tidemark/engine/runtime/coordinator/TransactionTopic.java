@@ -4,7 +4,6 @@ package io.tidemark.engine.runtime.coordinator;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.TransactionCall;
@@ -53,9 +52,9 @@ public final class TransactionTopic {
                         : call.getAbort().getTransactionalId());
     }
 
-    /** The topic; null until it exists. Below the feature level, a topic of that name is a user's. */
+    /** The topic; null until it exists. */
     public static @Nullable TopicImage of(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.TRANSACTIONS ? image.topic(NAME) : null;
+        return image.topic(NAME);
     }
 
     /** The partition of a transactional id, by the hash of {@link OffsetsTopic#partitionOf}; null without the topic. */

@@ -8,7 +8,6 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.Retractions;
@@ -72,7 +71,6 @@ public final class Assignments {
         return new WriteAccess(
                 mode,
                 topic.status().getOwner(),
-                image.featureLevel() >= FeatureLevel.TOPIC_STATES,
                 truncation(topic, partition),
                 topic.status().getForksCount() > 0 ? Math.max(0, topic.forkOffset(partition)) : 0,
                 resumeOffset(mode, image, topic, partition));

@@ -8,7 +8,6 @@ import io.tidemark.engine.tier.TierPolicy;
 import io.tidemark.engine.tier.TierStore;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.control.TierConfigs;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
@@ -167,6 +166,6 @@ public final class TierService implements TierPort {
                 mayExpire,
                 broker.logConfig(topic),
                 sizes.objectBytes(),
-                metadata.image().featureLevel() >= FeatureLevel.MERGED_OBJECTS ? sizes.mergeBytes() : 0);
+                sizes.mergeBytes());
     }
 }

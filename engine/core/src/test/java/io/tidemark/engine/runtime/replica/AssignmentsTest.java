@@ -55,7 +55,7 @@ class AssignmentsTest {
                                 TestCluster.TOPIC_ID,
                                 TestCluster.partition(1, 5, 5, List.of(1, 3)),
                                 LED_BY_2,
-                                WriteAccess.LEGACY)
+                                WriteAccess.WRITABLE)
                         .predecessorServes())
                 .isFalse();
     }
@@ -79,7 +79,7 @@ class AssignmentsTest {
                                 TestCluster.TOPIC_ID,
                                 TestCluster.partition(1, 0, 0, List.of(1, 2)),
                                 null,
-                                WriteAccess.LEGACY)
+                                WriteAccess.WRITABLE)
                         .predecessorServes())
                 .isFalse();
         assertThat(Assignments.of(
@@ -87,7 +87,7 @@ class AssignmentsTest {
                                 TestCluster.TOPIC_ID,
                                 TestCluster.partition(1, 3, 3, List.of(1, 2)),
                                 null,
-                                WriteAccess.LEGACY)
+                                WriteAccess.WRITABLE)
                         .predecessorServes())
                 .isTrue();
         assertThat(Assignments.of(
@@ -95,13 +95,13 @@ class AssignmentsTest {
                                 TestCluster.TOPIC_ID,
                                 TestCluster.partition(1, 3, 3, List.of(1, 2, 3)),
                                 null,
-                                WriteAccess.LEGACY)
+                                WriteAccess.WRITABLE)
                         .predecessorServes())
                 .isFalse();
     }
 
     private static boolean mayServe(PartitionImage before, PartitionImage after) {
-        return Assignments.of(TestCluster.image(9), TestCluster.TOPIC_ID, after, before, WriteAccess.LEGACY)
+        return Assignments.of(TestCluster.image(9), TestCluster.TOPIC_ID, after, before, WriteAccess.WRITABLE)
                 .predecessorServes();
     }
 }

@@ -150,7 +150,7 @@ final class Draining {
                 link,
                 PromotedAccess.record(machine.image(), link.toBuilder())
                         .setPhase(MIRROR_PHASE_SWITCHING_OVER)
-                        .setPromotedMs(machine.promotionTimeMs())
+                        .setPromotedMs(machine.wallMs())
                         .setSourceFenced(controlsSource)
                         .setFenceVersion(fenceVersion)
                         .clearReadOnlyTopics());

@@ -6,7 +6,6 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.sync.CommonPrefix;
@@ -18,7 +17,6 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.KeptTail;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ListReaders;
 import io.tidemark.mirror.sync.switches.SwitchRequest.MarkSurvivors;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadCleanupPolicy;
-import io.tidemark.mirror.sync.switches.SwitchRequest.ReadFeatureLevel;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadForks;
 import io.tidemark.mirror.sync.switches.SwitchRequest.Readers;
 import io.tidemark.mirror.sync.switches.SwitchedTopics.Match;
@@ -84,12 +82,7 @@ final class ReversalPlan<T> {
         } else if (!link.getOptions().getIncremental()) {
             return nextTopic();
         }
-        return ask(
-                new ReadFeatureLevel(),
-                level -> level < FeatureLevel.FENCES_AND_TRUNCATIONS
-                        ? onRefusal("the old source needs feature level " + FeatureLevel.FENCES_AND_TRUNCATIONS
-                                + " to truncate it")
-                        : ask(new CheckTruncation(topics.originals()), this::onRefusal));
+        return ask(new CheckTruncation(topics.originals()), this::onRefusal);
     }
 
     private Next<T> onRefusal(String found) {

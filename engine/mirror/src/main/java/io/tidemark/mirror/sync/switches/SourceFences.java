@@ -13,7 +13,6 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.Commit;
 import io.tidemark.mirror.sync.switches.SwitchRequest.FenceNames;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ListSelectable;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ListTopics;
-import io.tidemark.mirror.sync.switches.SwitchRequest.ReadFeatureLevel;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -44,30 +43,26 @@ record SourceFences(SwitchMachine machine, MirrorLink link) {
 
     /** Makes the writable topics read-only, and continues with whether all were closed to producers already. */
     Next<String> fence(List<TopicDescription> topics, Function<Boolean, Next<String>> then) {
-        return withFencing(fencing -> {
-            List<TopicAlteration> alterations = fencing.fence(topics);
-            boolean wereClosed = alterations.isEmpty()
-                    && topics.stream().noneMatch(topic -> topic.getStatus().getState() == TOPIC_STATE_PROMOTING);
-            return alter(alterations, false, () -> then.apply(wereClosed));
-        });
+        List<TopicAlteration> alterations = fencing().fence(topics);
+        boolean wereClosed = alterations.isEmpty()
+                && topics.stream().noneMatch(topic -> topic.getStatus().getState() == TOPIC_STATE_PROMOTING);
+        return alter(alterations, false, () -> then.apply(wereClosed));
     }
 
     /** Undoes the fence of an aborted switchover, and continues with whether nothing was left to undo. */
     Next<String> unfence(List<TopicDescription> topics, Function<Boolean, Next<String>> then) {
-        return withFencing(fencing -> {
-            List<TopicAlteration> all = fencing.unfence(topics);
-            List<TopicAlteration> openings =
-                    all.stream().filter(TopicAlteration::hasState).toList();
-            List<TopicAlteration> marks =
-                    all.stream().filter(each -> !each.hasState()).toList();
-            // A topic that the link may not alter can be the reason for the abort, and cannot be fenced late either.
-            return alter(openings, false, () -> alter(marks, true, () -> then.apply(openings.isEmpty())));
-        });
+        List<TopicAlteration> all = fencing().unfence(topics);
+        List<TopicAlteration> openings =
+                all.stream().filter(TopicAlteration::hasState).toList();
+        List<TopicAlteration> marks =
+                all.stream().filter(each -> !each.hasState()).toList();
+        // A topic that the link may not alter can be the reason for the abort, and cannot be fenced late either.
+        return alter(openings, false, () -> alter(marks, true, () -> then.apply(openings.isEmpty())));
     }
 
     /** Continues with the link's {@code fence_version}, for topics that are fenced. */
     Next<String> version(SwitchedTopics topics, LongFunction<Next<String>> then) {
-        return withFencing(fencing -> then.apply(fencing.versionFor(topics.originals())));
+        return then.apply(fencing().versionFor(topics.originals()));
     }
 
     /** Ends the attempt of a coordinator that has missed the end of its step, and must not change the source again. */
@@ -75,10 +70,8 @@ record SourceFences(SwitchMachine machine, MirrorLink link) {
         return after(new Commit(Links.change(link)), then);
     }
 
-    private Next<String> withFencing(Function<Fencing, Next<String>> then) {
-        return ask(
-                new ReadFeatureLevel(),
-                level -> then.apply(new Fencing(machine.image().clusterId(), link, level)));
+    private Fencing fencing() {
+        return new Fencing(machine.image().clusterId(), link);
     }
 
     private Next<String> alter(List<TopicAlteration> alterations, boolean mayBeDenied, Supplier<Next<String>> then) {

@@ -45,7 +45,7 @@ final class Starting {
             change.getLinkBuilder().setAbortedMs(machine.wallMs());
         }
         if (next == MIRROR_PHASE_FAILING_OVER && change.getLink().getPromotedMs() == 0) {
-            change.getLinkBuilder().setPromotedMs(machine.promotionTimeMs());
+            change.getLinkBuilder().setPromotedMs(machine.wallMs());
         }
         if (next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(link)) {
             PromotedAccess.record(machine.image(), change.getLinkBuilder());

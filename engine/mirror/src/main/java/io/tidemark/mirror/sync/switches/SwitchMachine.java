@@ -6,7 +6,6 @@ import static io.tidemark.mirror.sync.switches.Next.end;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHED_OVER;
 
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.switches.SwitchRequest.Commit;
@@ -105,11 +104,6 @@ public final class SwitchMachine {
 
     long wallMs() {
         return wallMs;
-    }
-
-    /** The {@code promoted_ms} of a link whose promotion begins now. */
-    long promotionTimeMs() {
-        return image.featureLevel() >= FeatureLevel.FAILOVER_TIMES ? wallMs : 0;
     }
 
     /** Ends a step with a new state of the link. */

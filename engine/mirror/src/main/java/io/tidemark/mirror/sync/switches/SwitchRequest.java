@@ -93,9 +93,6 @@ public sealed interface SwitchRequest<R> {
     /** Fails if the switch into the link's phase could not finish. Responds with the link to store. */
     record CheckSource(MirrorLink link) implements SwitchRequest<MirrorLink> {}
 
-    /** The source's feature level. */
-    record ReadFeatureLevel() implements SwitchRequest<Integer> {}
-
     /** Its topics after every change that it has acknowledged. */
     record ListTopics(MirrorLink link) implements SwitchRequest<List<TopicDescription>> {}
 

@@ -37,7 +37,7 @@ final class GapPlanner {
 
     TopicPlan withGaps(TopicPlan topic) {
         String name = topic.destination().name();
-        if (!target.hasOffsetGaps() || !name.equals(topic.sourceName())) {
+        if (!name.equals(topic.sourceName())) {
             return topic;
         }
         long size = OffsetGaps.size(name, config(topic, OffsetGaps.CONFIG, OffsetGaps.AUTO));

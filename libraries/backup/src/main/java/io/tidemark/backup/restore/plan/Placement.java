@@ -9,7 +9,6 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
 import io.tidemark.warning.WarningCode;
-import io.tidemark.wire.OffsetGaps;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.SiteDefaults;
 import java.util.Collections;
@@ -240,12 +239,6 @@ final class Placement {
                     "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + "."));
         }
         capRacks(source, configs, factor);
-        if (!target.hasOffsetGaps() && configs.remove(OffsetGaps.CONFIG) != null) {
-            findings.add(WarningCode.SETTINGS_DIFFER.of(
-                    source.name(),
-                    "Topic " + source.name() + " loses " + OffsetGaps.CONFIG
-                            + ", which needs feature level 12, so its new records reuse offsets."));
-        }
         SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
         adopted.remove(SiteDefaults.PRIMARY_RACK);
         adopted.keySet().removeIf(config -> source.effective(config).isPresent());

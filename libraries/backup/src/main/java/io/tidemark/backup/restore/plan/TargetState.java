@@ -14,9 +14,8 @@ import java.util.Set;
  * @param usableBytes disk space for records on all brokers together; empty if one did not report it
  * @param defaults the cluster-wide and broker defaults that replace built-in topic configs
  * @param activeGroups the groups that have members
- * @param rackCount the highest min.insync.racks that it can meet; 1 if it does not support that config
+ * @param rackCount the highest min.insync.racks that it can meet
  * @param hasTier whether it can have tiered topics
- * @param hasOffsetGaps whether its feature level is known to support offset gaps
  */
 public record TargetState(
         int brokerCount,
@@ -25,5 +24,4 @@ public record TargetState(
         List<TopicDescription> topics,
         Set<String> activeGroups,
         int rackCount,
-        boolean hasTier,
-        boolean hasOffsetGaps) {}
+        boolean hasTier) {}

@@ -3,7 +3,6 @@ package io.tidemark.simulator.simulation.invariants;
 
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReassignPartitions;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ final class ReassignmentsCompleteInSync implements Invariant {
                 PartitionImage now = topic.partitions().get(i);
                 boolean moved = !old.adding().isEmpty() || !old.removing().isEmpty();
                 boolean ended = now.adding().isEmpty() && now.removing().isEmpty();
-                if (moved && ended && !now.isr().containsAll(now.replicas()) && !costsNothing(step, old, now)) {
+                if (moved && ended && !now.isr().containsAll(now.replicas()) && !costsNothing(old, now)) {
                     return old + " -> " + now + " by " + step.command();
                 }
             }
@@ -39,9 +38,8 @@ final class ReassignmentsCompleteInSync implements Invariant {
     }
 
     /** Each replica that left has a successor in the ISR, and the ISR can commit. */
-    private static boolean costsNothing(MetadataStep step, PartitionImage old, PartitionImage now) {
-        return step.after().featureLevel() >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS
-                && now.isr().containsAll(old.adding())
+    private static boolean costsNothing(PartitionImage old, PartitionImage now) {
+        return now.isr().containsAll(old.adding())
                 && old.adding().size() >= old.removing().size()
                 && now.isr().size() >= now.minIsr()
                 && now.racksCovered(now.isr()) == now.minRacks();

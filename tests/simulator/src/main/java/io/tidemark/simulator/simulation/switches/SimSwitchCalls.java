@@ -49,7 +49,6 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.MarkSurvivors;
 import io.tidemark.mirror.sync.switches.SwitchRequest.PeekTopics;
 import io.tidemark.mirror.sync.switches.SwitchRequest.PrepareSealedEnds;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadCleanupPolicy;
-import io.tidemark.mirror.sync.switches.SwitchRequest.ReadFeatureLevel;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadForks;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReadSealedEnds;
 import io.tidemark.mirror.sync.switches.SwitchRequest.Readers;
@@ -180,7 +179,6 @@ final class SimSwitchCalls {
 
     private void addSource() {
         on(CheckSource.class, check -> follower.currentSource().thenApply(image -> check.link()));
-        on(ReadFeatureLevel.class, read -> follower.knownSource().thenApply(ClusterImage::featureLevel));
         on(ListTopics.class, list -> follower.currentSource().thenApply(SimSwitchCalls::describe));
         on(PeekTopics.class, peek -> follower.knownSource().thenApply(SimSwitchCalls::describe));
         on(ListSelectable.class, list -> follower.knownSource().thenApply(SimFollower::selectable));

@@ -210,7 +210,7 @@ public final class Volume {
         long limitBytes = DiskHeadroom.segmentLimitBytes(totalBytes);
         return config.segmentBytes() <= limitBytes
                 ? config
-                : new LogConfig(limitBytes, config.segmentMs(), config.maxBatchBytes(), config.savesDigests());
+                : new LogConfig(limitBytes, config.segmentMs(), config.maxBatchBytes());
     }
 
     /** Permits for {@link Purpose#RECLAIM}. Thousands of trimmed partitions must not use up the headroom at once. */
