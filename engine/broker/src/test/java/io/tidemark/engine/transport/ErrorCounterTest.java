@@ -54,7 +54,11 @@ class ErrorCounterTest {
         new ErrorCounter(new EngineMetrics(registry)).interceptCall(client, new Metadata(), (call, headers) -> {
             for (int i = 0; i < 2; i++) {
                 broker.writes()
-                        .produce(caller, SteppedBroker.write(0, Compression.NONE, 1, 600_000), call::sendMessage);
+                        .produce(
+                                caller,
+                                SteppedBroker.write(0, Compression.NONE, 1, 600_000),
+                                () -> {},
+                                call::sendMessage);
             }
             return new ServerCall.Listener<>() {};
         });

@@ -201,6 +201,7 @@ public final class SimImporter extends SimClient {
                 .produce(
                         SimRequests.from(node()),
                         request,
+                        () -> {},
                         response -> reply(call, response.getError(), () -> {
                             if (response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
                                 world().violated("a mirror refuses producers", response.toString());

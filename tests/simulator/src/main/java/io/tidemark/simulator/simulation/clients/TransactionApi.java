@@ -101,6 +101,7 @@ record TransactionApi(SimClient client, String id, boolean isVersion2) {
                         context,
                         request.setBatch(UnsafeByteOperations.unsafeWrap(SimWrite.copy(batch)))
                                 .build(),
+                        () -> {},
                         response -> respond.accept(excused(broker, key, response)));
     }
 
