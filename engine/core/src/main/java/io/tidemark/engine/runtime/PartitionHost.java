@@ -22,6 +22,7 @@ import io.tidemark.engine.replication.ReplicaTransactions;
 import io.tidemark.engine.runtime.read.ReaderCut;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -36,20 +37,26 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A broken invariant takes this partition offline, not the broker.
  */
-public final class PartitionHost extends HostEffects {
+public final class PartitionHost {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionHost.class);
 
     private static final long NEVER_MS = Long.MAX_VALUE;
 
+    final PartitionKey key;
+    final PartitionReplica replica;
+    final HostLog log;
+    final HostPorts ports;
+    final PartitionShard shard;
+    final HostDamage damage = new HostDamage(this);
+    final ReplyTable replies = new ReplyTable();
+    final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
+
+    private final HostEffects handler;
     private final List<Effect> effects = new ArrayList<>();
     private volatile String topic;
     private long heldFetchDueMs = NEVER_MS;
     private long weakWriteMs = NEVER_MS;
     private boolean draining;
-    /** Log corruption only once: readers keep hitting it when no other replica can take over. */
-    private boolean damageLogged;
-
-    private boolean awaitsRepair;
     /** The lease state last passed to the replica, which initially assumes a valid lease. */
     private boolean replicaLease = true;
 
@@ -68,8 +75,13 @@ public final class PartitionHost extends HostEffects {
             PartitionLog log,
             HostPorts ports,
             PartitionShard shard) {
-        super(key, replica, log, ports, shard);
+        this.key = key;
         this.topic = topic;
+        this.replica = replica;
+        this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());
+        this.ports = ports;
+        this.shard = shard;
+        this.handler = new HostEffects(this);
     }
 
     /** Which partition. */
@@ -83,7 +95,6 @@ public final class PartitionHost extends HostEffects {
     }
 
     /** Topic name and partition number, for people. */
-    @Override
     public String label() {
         return topic + "-" + key.partition();
     }
@@ -242,7 +253,7 @@ public final class PartitionHost extends HostEffects {
         for (ReplicaInput input = inputs.poll(); input != null; input = inputs.poll()) {
             input.apply(replica, nowMs, effects::add);
             for (int i = 0; i < effects.size(); i++) {
-                effects.get(i).dispatch(this);
+                effects.get(i).dispatch(handler);
             }
             effects.clear();
         }
@@ -300,68 +311,6 @@ public final class PartitionHost extends HostEffects {
                     wallMs,
                     Math.min(transactions.compactableEndOffset(log().compactedEndOffset()), visibility.cutFromOffset()),
                     thread);
-        }
-    }
-
-    /**
-     * Handles corruption. The replica keeps serving what it has, unless it cannot be repaired in place and another
-     * replica is in sync. It then stops, and refetches its log later.
-     *
-     * @return whether the replica has stopped
-     */
-    boolean damaged(String detail, long nowMs) {
-        if (offlineReason != null) {
-            return true;
-        }
-        noteDamage(detail);
-        if (ports.damaged().repairs().keeps(key) || !ports.damaged().isHeldElsewhere(state().committedIsr())) {
-            return false;
-        }
-        stopForRepair(detail, nowMs);
-        return true;
-    }
-
-    /** Stops a corrupt replica, unless that has happened already, and has it repaired once nothing relies on it. */
-    void stopForRepair(String detail, long nowMs) {
-        if (awaitsRepair) {
-            return;
-        }
-        awaitsRepair = true;
-        noteDamage(detail);
-        ReplicaState state = replica.state();
-        String reason = "corruption found: " + detail;
-        accept((r, now, out) -> r.onLogFailed(reason, now, out), nowMs);
-        ports.damageFound(key, state.leaderEpoch(), state.committedIsr(), reason);
-    }
-
-    /** The only copy of a corrupt log stops as soon as another replica is in sync. */
-    void checkKnownDamage(long nowMs) {
-        admitRepaired(nowMs);
-        String detail = ports.damaged().knownOf(key);
-        if (detail != null) {
-            damaged(detail, nowMs);
-        }
-    }
-
-    boolean isRepairPending() {
-        return ports.damaged().repairs().isPending(key);
-    }
-
-    void onRepaired(long nowMs) {
-        damageLogged = false;
-        admitRepaired(nowMs);
-    }
-
-    private void admitRepaired(long nowMs) {
-        acceptIfAny(offlineReason == null ? log.admitRepaired() : null, nowMs);
-    }
-
-    private void noteDamage(String detail) {
-        ports.damaged().note(key, detail);
-        if (!damageLogged) {
-            damageLogged = true;
-            LOG.warn("The local replica of {} is corrupt: {}", label(), detail);
-            ports.metrics().damageFound();
         }
     }
 
@@ -476,7 +425,7 @@ public final class PartitionHost extends HostEffects {
         replies.takeAll().forEach(reply -> reply.rejected(new Rejection(error, true, -1, -1, -1, -1)));
     }
 
-    @Override
+    /** Stops the replica and rejects its pending requests. */
     void goOffline(String reason) {
         offlineReason = reason;
         effects.clear();
@@ -489,7 +438,7 @@ public final class PartitionHost extends HostEffects {
         ports.metrics().partitionWentOffline();
     }
 
-    private void acceptIfAny(@Nullable ReplicaInput input, long nowMs) {
+    void acceptIfAny(@Nullable ReplicaInput input, long nowMs) {
         if (input != null) {
             accept(input, nowMs);
         }
