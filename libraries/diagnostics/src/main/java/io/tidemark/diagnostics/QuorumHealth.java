@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
 
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.wire.VoterPaths;
 import java.util.ArrayList;
@@ -28,15 +26,7 @@ import java.util.stream.Collectors;
  */
 record QuorumHealth(boolean hasLeader, List<QuorumVoter> voters, Set<Integer> live) {
     static QuorumHealth check(Admin admin) {
-        try {
-            return of(admin.checkQuorum(), address -> SilentNodes.answers(admin, address));
-        } catch (TidemarkException e) {
-            if (e.code() != ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                throw e;
-            }
-            // A broker-only node of an older release cannot describe the quorum.
-            return new QuorumHealth(admin.describeCluster().getControllerId() >= 0, List.of(), Set.of());
-        }
+        return of(admin.checkQuorum(), address -> SilentNodes.answers(admin, address));
     }
 
     /** Uses the controller's replication check. Without one, a voter counts as live if it responds. */

@@ -5,7 +5,6 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FollowerDescription;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.ReplicaDescription;
@@ -53,11 +52,8 @@ public record ReplicaReports(long atNanos, Map<Integer, List<ReplicaDescription>
         try {
             answers.put(
                     broker.getBrokerId(), admin.describeReplicas(broker, names).getReplicasList());
-        } catch (TidemarkException e) {
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                // Older software: the broker is up but does not implement the call.
-                answers.put(broker.getBrokerId(), List.of());
-            }
+        } catch (TidemarkException silent) {
+            // The broker is reported as one that did not respond.
         }
     }
 

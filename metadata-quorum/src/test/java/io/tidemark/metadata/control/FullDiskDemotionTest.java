@@ -3,9 +3,7 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -41,14 +39,6 @@ class FullDiskDemotionTest {
     void leadersStayIfMostBrokersAreFull() {
         cluster.upgraded();
         run(Set.of(0, 1));
-
-        assertThat(Demotion.all(cluster.image)).isEmpty();
-    }
-
-    @Test
-    void nothingIsStoredBelowTheFeatureLevel() {
-        cluster.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.FULL_DISK_DEMOTION - 1));
-        run(Set.of(0));
 
         assertThat(Demotion.all(cluster.image)).isEmpty();
     }

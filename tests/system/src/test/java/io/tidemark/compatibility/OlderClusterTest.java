@@ -71,12 +71,14 @@ class OlderClusterTest {
         }
     }
 
-    private static void assertToolsRefuse(ProcessCluster cluster, Path directory) {
+    private static void assertToolsRefuse(ProcessCluster cluster, Path directory) throws IOException {
+        Release.V0_4_0.unpack("sites", directory);
         String servers = " --bootstrap-server " + cluster.plan(1).reachedHost() + ":"
                 + cluster.plan(1).reachedPorts().broker();
         for (String command : List.of(
                 "quota set --user alice --client-id loader --produce 5MB/s",
                 "mirror create dr --source " + SingleNode.freeAddress(),
+                "backup restore --yes --repo " + directory.resolve("source/repository"),
                 "backup run --repo " + directory.resolve("repository"))) {
             InProcess result = InProcess.run(List.of((command + servers).split(" ")));
             assertThat(result.exitCode()).as(command).isOne();

@@ -230,7 +230,6 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
             export = admin.security().exportUsers(export);
             return Optional.of(export.getUsersList());
         } catch (TidemarkException failure) {
-            // Only a node that predates the export finds the request invalid.
             if (failure.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
                 throw new SourceException(
                         failure.getMessage() + "; list the mirror's user in the source's credential.export.users",

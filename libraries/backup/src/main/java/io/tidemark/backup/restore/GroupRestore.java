@@ -99,7 +99,7 @@ final class GroupRestore {
                     WarningCode.GROUP_CONFIGS_NOT_RESTORED,
                     true,
                     Stream.concat(states.keySet().stream(), configs.keySet().stream()),
-                    "lose their share state and configs, which need feature level 11. Upgrade this cluster first.");
+                    "lose their share state and configs, which this target cannot store.");
             groups.keySet().removeAll(states.keySet());
             states.clear();
             configs.clear();

@@ -46,7 +46,7 @@ class RestoreRetractionsTest extends TransactionalSource {
     private static final int IMPORT_EPOCH = 99;
     private static final RestoreOptions LATEST = RestoreOptions.defaults();
 
-    private TargetModel target = newTarget();
+    private TargetModel target = new TargetModel();
     private int flags = ArrivalStamp.EXACT;
 
     RestoreRetractionsTest() {
@@ -372,12 +372,6 @@ class RestoreRetractionsTest extends TransactionalSource {
                 .contains("RETRACTION_RESTORED", "RETRACTION_ENDS_COMPACTION");
     }
 
-    private static TargetModel newTarget() {
-        TargetModel fresh = new TargetModel();
-        fresh.hasRetractions = true;
-        return fresh;
-    }
-
     private Retraction retraction(long startOffset, long endOffset) {
         return Retraction.newBuilder()
                 .setId("r" + startOffset)
@@ -410,7 +404,7 @@ class RestoreRetractionsTest extends TransactionalSource {
     }
 
     private List<Long> visibleAfter(RestoreOptions options) {
-        target = newTarget();
+        target = new TargetModel();
         Restore.prepare(source.repository(), target, options).run();
         return visible();
     }

@@ -43,9 +43,6 @@ final class FakeFetchService extends FetchServiceGrpc.FetchServiceImplBase {
 
     @Override
     public StreamObserver<FetchRequest> fetchStream(StreamObserver<FetchResponse> out) {
-        if (cluster.isOld) {
-            return super.fetchStream(out);
-        }
         ServerCallStreamObserver<FetchResponse> observer = (ServerCallStreamObserver<FetchResponse>) out;
         observer.setOnCancelHandler(cluster.openFetchStreams::decrementAndGet);
         cluster.fetchCalls.incrementAndGet();
