@@ -56,6 +56,11 @@ class OlderClusterTest {
             start(cluster, 1, CURRENT);
             start(cluster, 2, CURRENT);
             ProcessCluster.await("two nodes serve", SingleNode.LIMIT, () -> cluster.isReady(1) && cluster.isReady(2));
+            // After unclean stops, the controller first waits for the log of the absent replica.
+            ProcessCluster.await(
+                    "a leader",
+                    SingleNode.LIMIT,
+                    () -> cluster.describe(ORDERS.topic()).getPartitions(0).getIsrCount() == 2);
             writeAndCheck(cluster);
 
             assertThat(refusedStart(cluster, 3, OLD)).contains("feature level is " + FeatureLevel.LATEST);

@@ -4,15 +4,27 @@ package io.tidemark.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.v1.ControllerServiceGrpc;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.SubmitCommandRequest;
+import io.tidemark.v1.SubmitCommandResponse;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,7 +96,7 @@ class ReleasedMigrationTest {
         byte[] value = {1, 2, 3};
         try (SingleNode old = new SingleNode(new NodeHost.Distribution(Release.V0_5_0.home()), site, settings);
                 Producer producer = Producer.create(old.config())) {
-            old.run("topic create __transaction_state --partitions 1 --replication-factor 1");
+            createAsTheSecondReleaseDid(old, "__transaction_state");
             producer.send(ProducerRecord.of("__transaction_state", null, value)).join();
             old.run("group reset readers --topic __transaction_state --yes --to 1");
         }
@@ -97,8 +109,25 @@ class ReleasedMigrationTest {
                 assertThat(SampleData.records(node, "__transaction_state.user"))
                         .extracting(ConsumerRecord::value)
                         .containsExactly(value);
-                assertThat(node.run("group describe readers")).containsPattern("__transaction_state.user +0 +1 ");
+                assertThat(node.run("group describe readers")).containsPattern("__transaction_state.user-0 +1 ");
             }
+        }
+    }
+
+    /** Later brokers refuse the name, so the command goes straight to the controller. */
+    private static void createAsTheSecondReleaseDid(SingleNode node, String topic) {
+        var create = new ClusterCommand.CreateTopic(topic, new UUID(1, 1), 1, 1, new TreeMap<>(), List.of());
+        ManagedChannel channel = Grpc.newChannelBuilder(node.address(), InsecureChannelCredentials.create())
+                .build();
+        try {
+            SubmitCommandResponse response = ControllerServiceGrpc.newBlockingStub(channel)
+                    .submitCommand(SubmitCommandRequest.newBuilder()
+                            .setClusterId("source")
+                            .setCommand(MetadataCodec.toProto(create, new CommandContext(-1, 0, 0, 0)))
+                            .build());
+            assertThat(response.getAnswer().getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        } finally {
+            channel.shutdownNow();
         }
     }
 
