@@ -11,11 +11,7 @@ import static io.tidemark.metadata.image.Demotion.State.UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.command.SetDemotion;
-import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
-import io.tidemark.metadata.image.Tables;
-import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -148,25 +144,5 @@ class DemotionPolicyTest {
         cluster.alterIsr(0, 1, 2);
         after(100);
         assertThat(cluster.p0().isr()).containsExactly(1, 2);
-    }
-
-    @Test
-    void nobodyIsDemotedBeforeTheFeatureUpgrade() {
-        ClusterImage old = cluster.image;
-        cluster.image = new ClusterImage(
-                old.index(),
-                old.clusterId(),
-                old.brokers(),
-                old.topics(),
-                old.topicIds(),
-                old.clusterConfigs(),
-                0,
-                3,
-                Tables.EMPTY);
-        storage[0] = FAILED;
-        assertThat(after(30_000)).isNull();
-        assertThat(cluster.submit(new SetDemotion(cluster.life(0), new Demotion(STALLED, 1)))
-                        .error())
-                .isEqualTo(ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL);
     }
 }

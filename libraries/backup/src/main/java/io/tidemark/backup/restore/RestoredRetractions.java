@@ -2,6 +2,7 @@
 package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Successors;
@@ -59,6 +60,7 @@ final class RestoredRetractions {
     private Map<UUID, List<Retraction>> live = Map.of();
     private Map<UUID, TopicDescription> described = Map.of();
     private Successors successors = new Successors(List.of(), id -> Optional.empty());
+    private boolean isSupported;
 
     RestoredRetractions(
             RepositoryState state,
@@ -74,14 +76,20 @@ final class RestoredRetractions {
         this.inTier = inTier;
     }
 
+    /** Whether the target could hide records when it was last asked. */
+    boolean isSupported() {
+        return isSupported;
+    }
+
     private void refresh() {
         ListRetractionsResponse listed = target.retractions();
+        isSupported = listed.getSupported();
         live = listed.getRetractionsList().stream()
                 .collect(Collectors.groupingBy(row -> TopicIds.of(row.getTopicId())));
         successors = new Successors(listed.getRetractionsList(), id -> Optional.ofNullable(described.get(id)));
     }
 
-    /** The plan with a finding for each retraction that hides restored records. */
+    /** The plan with a finding for each retraction that hides restored records, or with a refusal if the target cannot hide them. */
     RestorePlan complete(RestorePlan plan, TargetState state) {
         described = state.topics().stream()
                 .collect(Collectors.toMap(topic -> TopicIds.of(topic.getTopicId()), topic -> topic));
@@ -93,6 +101,9 @@ final class RestoredRetractions {
             List<Retraction> hiding =
                     topic.destination().action() == Destination.Action.DONE ? List.of() : hiding(of(topic));
             hiding.forEach(row -> findings.add(describe(topic, row)));
+            if (!hiding.isEmpty() && !isSupported) {
+                refusals.add(unsupported(topic));
+            }
             topics.add(hiding.isEmpty() ? topic : uncompacted(topic, state, findings));
         }
         findings.addAll(unknown(plan.pending()));
@@ -123,7 +134,7 @@ final class RestoredRetractions {
             }
             if (history.isActive() && readMs < catalog.listedMs() - STALLED_MS) {
                 stalled.add(topic.destination().name());
-            } else {
+            } else if (isSupported) {
                 unchecked.add(topic.destination().name());
                 knownMs = Math.min(knownMs, readMs);
             }
@@ -196,6 +207,15 @@ final class RestoredRetractions {
                         + "' shows them again.");
     }
 
+    private static PlanWarning unsupported(TopicPlan topic) {
+        return WarningCode.RETRACTIONS_UNSUPPORTED.of(
+                topic.sourceName(),
+                "Topic " + topic.sourceName()
+                        + " has retracted records, which this cluster would deliver, because it is"
+                        + " below feature level 12. Upgrade every node and run 'tidemark features upgrade', or restore a"
+                        + " time before those records.");
+    }
+
     /** Compaction would let a hidden record replace the visible value of its key. The original was not compacted when it was retracted. */
     private static TopicPlan uncompacted(TopicPlan topic, TargetState state, List<PlanWarning> findings) {
         String policy =
@@ -233,8 +253,12 @@ final class RestoredRetractions {
         List<Retraction> missing = new ArrayList<>();
         for (TopicPlan topic : topics) {
             List<Retraction> rows = of(topic);
-            ByteString id = Objects.requireNonNull(targetIds.get(topic.sourceId()));
-            rows.forEach(row -> missing.add(row.toBuilder().setTopicId(id).build()));
+            if (isSupported) {
+                ByteString id = Objects.requireNonNull(targetIds.get(topic.sourceId()));
+                rows.forEach(row -> missing.add(row.toBuilder().setTopicId(id).build()));
+            } else if (!hiding(rows).isEmpty()) {
+                throw new BackupException(BackupException.Kind.REFUSED, List.of(unsupported(topic)), null);
+            }
         }
         missing.removeIf(installed::contains);
         RetractionParts.batches(missing).forEach(target::copyRetractions);

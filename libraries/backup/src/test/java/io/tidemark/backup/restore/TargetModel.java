@@ -57,6 +57,7 @@ class TargetModel implements RestoreTarget {
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
+    boolean hasRetractions;
     /** The end that a topic reports, given its name and its real end; -1 if it is offline. */
     ToLongBiFunction<String, Long> reportedEnd = (name, end) -> end;
 
@@ -129,7 +130,7 @@ class TargetModel implements RestoreTarget {
     @Override
     public ListRetractionsResponse retractions() {
         return ListRetractionsResponse.newBuilder()
-                .setSupported(true)
+                .setSupported(hasRetractions)
                 .addAllRetractions(retractions)
                 .build();
     }
