@@ -55,6 +55,8 @@ class MetadataSchemaTest {
     void extensionsRequireALevelThatOlderVotersDoNotSupport() {
         assertThat(Samples.commands().values())
                 .filteredOn(ClusterCommand.Extension.class::isInstance)
+                // The migration applies at every level, and waits until no older voter runs.
+                .filteredOn(command -> !(command instanceof MigrateCluster))
                 .allMatch(command -> command.requiredLevel() >= FeatureLevel.METADATA_TABLES);
     }
 

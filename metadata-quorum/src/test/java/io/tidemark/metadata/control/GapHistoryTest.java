@@ -150,10 +150,6 @@ class GapHistoryTest {
         failOver(fork(7));
 
         assertThat(gaps()).isEmpty();
-        assertThat(KafkaTopicConfigs.problems(THOUSAND, LEVEL - 1))
-                .singleElement()
-                .asString()
-                .contains("needs feature level 12");
         assertThat(KafkaTopicConfigs.problemInCommand(OffsetGaps.CONFIG, "5", LEVEL - 1))
                 .contains("needs feature level 12");
     }

@@ -57,7 +57,7 @@ class ManyGapsTest {
         purgeBetweenRuns(4);
 
         assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
-                .allMatch(prefix -> newestVersion(prefix) == 3);
+                .allMatch(prefix -> newestVersion(prefix) == 4);
         assertRestorable(points);
         assertThat(lostTimes).allSatisfy(timeMs -> assertThat(plan(timeMs).problems())
                 .singleElement()

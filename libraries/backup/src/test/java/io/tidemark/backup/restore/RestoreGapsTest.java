@@ -84,7 +84,6 @@ class RestoreGapsTest extends TransactionalSource {
     /** A prune by release 0.4.0 would rewrite the catalog without the gaps. */
     @Test
     void theJournalHasFormatVersion4OnceItDescribesAGap() {
-        assertThat(formatVersions(Layout.COMMITS)).doesNotContain(4);
 
         debits.offsetGaps.add(new SkippedRanges(1_000, List.of(0L), List.of(0L), List.of(1_000L)));
         source.backUp();

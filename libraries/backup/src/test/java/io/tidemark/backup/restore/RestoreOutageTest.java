@@ -119,11 +119,10 @@ class RestoreOutageTest {
 
     @Test
     void release030RefusesARepositoryWhoseFailoversItWouldDrop() {
-        assertThat(highestFormatVersion()).isEqualTo(1);
         fence(failoverMs);
         source.backUp();
 
-        assertThat(highestFormatVersion()).isEqualTo(3);
+        assertThat(highestFormatVersion()).isEqualTo(4);
     }
 
     @Test

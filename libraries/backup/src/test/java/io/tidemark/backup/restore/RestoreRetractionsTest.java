@@ -346,15 +346,14 @@ class RestoreRetractionsTest extends TransactionalSource {
     }
 
     @Test
-    void theJournalHasFormatVersion4OnceItHasARetraction() {
+    void theJournalHasTheVersionThatOlderToolsRefuseBeforeAndAfterARetraction() {
         writePlain(0);
         list();
-        assertThat(formatVersions(Layout.COMMITS)).doesNotContain(4);
 
         list(retraction(0, 1));
 
-        assertThat(formatVersions(Layout.COMMITS)).contains(4);
-        assertThat(formatVersions(Layout.CHECKPOINTS)).endsWith(4);
+        assertThat(formatVersions(Layout.COMMITS)).containsOnly(4);
+        assertThat(formatVersions(Layout.CHECKPOINTS)).containsOnly(4);
     }
 
     @Test

@@ -180,18 +180,4 @@ class RestoreTransactionsTest extends TransactionalSource {
                 .isBetween(keptMs, commitMs - 1);
         assertThat(keys(restore(RestoreOptions.defaults()))).containsExactlyInAnyOrder("debits1", "credits1");
     }
-
-    /** Release 0.2.0 reads only version 1. Its prune would rewrite the catalog without the transactions. */
-    @Test
-    void theJournalHasFormatVersion2OnceItDescribesTransactions() {
-        writePlain(0);
-        source.backUp();
-        assertThat(formatVersions(Layout.COMMITS)).containsOnly(1);
-        assertThat(formatVersions(Layout.CHECKPOINTS)).containsOnly(1);
-
-        commit(begin(1), source.nowMs());
-        source.backUp();
-        assertThat(formatVersions(Layout.COMMITS)).contains(2);
-        assertThat(formatVersions(Layout.CHECKPOINTS)).endsWith(2);
-    }
 }

@@ -3,10 +3,8 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.ModelLog;
 import io.tidemark.backup.model.ModelSource;
-import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.repository.Verification;
 import io.tidemark.backup.restore.plan.RestoreOptions;
@@ -14,7 +12,6 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.store.MemoryStore;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,20 +65,6 @@ class UnreadRecordsTest {
         assertThat(plan("a", pointMs).omissions()).isEmpty();
         assertThat(plan("b", firstMs).omissions()).isEmpty();
         assertThat(plan(".*", last.lastRestorableMs()).omissions()).isEmpty();
-    }
-
-    @Test
-    void everyCommitHasTheVersionThatOlderToolsRefuse() {
-        MemoryStore own = new MemoryStore();
-        source.backUp(own);
-        assertThat(newestVersion(own)).isEqualTo(4);
-    }
-
-    private static int newestVersion(MemoryStore store) {
-        return Stored.keys(store, Layout.COMMITS).stream()
-                .mapToInt(key -> ByteBuffer.wrap(store.get(key)).getInt(Integer.BYTES))
-                .max()
-                .orElseThrow();
     }
 
     @Test
