@@ -30,7 +30,7 @@ class PartitionLeaderTest {
             ByteBuffer batch = Batches.ofRecords(3);
 
             assertThat(leader.produce(7, batch, -1))
-                    .containsExactly(new Effect.AppendBatch(0, 3, 0, batch, ArrivalStamp.NONE));
+                    .containsExactly(new Effect.AppendBatch(0, 3, 0, batch, ArrivalStamp.of(1, ArrivalStamp.EXACT)));
             assertThat(RecordBatch.baseOffset(batch)).isZero();
             assertThat(RecordBatch.leaderEpoch(batch)).isEqualTo(1);
         }
@@ -41,7 +41,7 @@ class PartitionLeaderTest {
             ByteBuffer second = Batches.ofRecords(2);
 
             assertThat(leader.produce(8, second, -1))
-                    .containsExactly(new Effect.AppendBatch(3, 5, 3, second, ArrivalStamp.NONE));
+                    .containsExactly(new Effect.AppendBatch(3, 5, 3, second, ArrivalStamp.of(1, ArrivalStamp.EXACT)));
             assertThat(leader.state().logEndOffset()).isZero();
         }
 
@@ -51,7 +51,7 @@ class PartitionLeaderTest {
 
             assertThat(leader.produce(7, batch, 0))
                     .containsExactly(
-                            new Effect.AppendBatch(0, 3, 0, batch, ArrivalStamp.NONE),
+                            new Effect.AppendBatch(0, 3, 0, batch, ArrivalStamp.of(1, ArrivalStamp.EXACT)),
                             new Effect.CompleteProduce(7, 0, 0, 0, false, false));
         }
 
@@ -129,7 +129,7 @@ class PartitionLeaderTest {
                             rejected(7, ReplicaError.DISK_FULL, false, 1, 1, 0, 0));
             ByteBuffer again = Batches.ofProducer(2, 5, 0, 0);
             assertThat(leader.produce(9, again, -1))
-                    .containsExactly(new Effect.AppendBatch(0, 2, 0, again, ArrivalStamp.NONE));
+                    .containsExactly(new Effect.AppendBatch(0, 2, 0, again, ArrivalStamp.of(1, ArrivalStamp.EXACT)));
         }
     }
 

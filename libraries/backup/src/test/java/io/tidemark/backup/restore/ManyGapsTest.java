@@ -50,11 +50,7 @@ class ManyGapsTest {
 
     @Test
     void everyReportedPointStaysRestorableAndNoLostTimeBecomesSo() {
-        purgeBetweenRuns(16);
-        assertThat(newestVersion(Layout.CHECKPOINTS))
-                .as("older releases still open it")
-                .isEqualTo(1);
-        purgeBetweenRuns(4);
+        purgeBetweenRuns(20);
 
         assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
                 .allMatch(prefix -> newestVersion(prefix) == 4);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -16,13 +17,16 @@ class RestoreStreamsWarningTest {
 
     RestoreStreamsWarningTest() {
         source.create("payments", 1).write(0, 1);
-        source.create("bank-totals-changelog", 1).write(0, 1);
-        source.create("bank-limits-changelog", 1).write(0, 1);
+        for (String name : List.of("bank-totals-changelog", "bank-limits-changelog")) {
+            var changelog = source.create(name, 1);
+            changelog.configs.put("fork.offset.gap", "0");
+            changelog.write(0, 1);
+        }
         source.backUp();
     }
 
     @Test
-    void changelogsGetOneWarningThatIsNoOmission() {
+    void changelogsWithoutAGapGetOneWarningThatIsNoOmission() {
         RestorePlan plan = plan(ALL);
 
         assertThat(plan.warnings()).singleElement().asString().contains("-changelog and 1 more", "state.dir");
