@@ -2,7 +2,9 @@
 package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.chaos.process.Storage;
 import io.tidemark.chaos.runner.RealRuns;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +36,13 @@ class ChaosSelectionTest {
     @Tag("full")
     void losesNothingWhenFaultsOverlapAndFilesAreDamaged() throws IOException {
         check(3, "kill-successor,kill-in-recovery,bit-flip");
+    }
+
+    @Test
+    @Tag("full")
+    void losesNothingWithDefaultSettingsWhenAllNodesLosePower() throws IOException {
+        assumeTrue(Storage.IMAGE.isPossible(), "needs root and loop devices");
+        check(7, "outage-of-all", "--storage=IMAGE");
     }
 
     @Test
