@@ -186,12 +186,12 @@ public interface BackupSource extends AutoCloseable {
         return exclusions().stream().map(WarningCode.OTHER_EXCLUSION::of).toList();
     }
 
-    /** False while the cluster can still be rolled back to a release that refuses a repository with merged gaps. */
+    /** Has no effect: a backup always merges gaps. */
     default boolean allowsMergedGaps() {
         return true;
     }
 
-    /** False while the cluster can still be rolled back to a release that refuses a repository of format version 4. */
+    /** Has no effect: a backup always writes format version 4. */
     default boolean allowsVersion4() {
         return true;
     }

@@ -50,14 +50,10 @@ class ManyGapsTest {
 
     @Test
     void everyReportedPointStaysRestorableAndNoLostTimeBecomesSo() {
-        purgeBetweenRuns(16);
-        assertThat(newestVersion(Layout.CHECKPOINTS))
-                .as("older releases still open it")
-                .isEqualTo(1);
-        purgeBetweenRuns(4);
+        purgeBetweenRuns(20);
 
         assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
-                .allMatch(prefix -> newestVersion(prefix) == 3);
+                .allMatch(prefix -> newestVersion(prefix) == 4);
         assertRestorable(points);
         assertThat(lostTimes).allSatisfy(timeMs -> assertThat(plan(timeMs).problems())
                 .singleElement()
@@ -67,22 +63,6 @@ class ManyGapsTest {
         assertThat(Repository.open(store, null).state().timelines().get(0).gaps())
                 .hasSize(16);
         Stored.assertEquals(store, source);
-    }
-
-    @Test
-    void theReleasedFormatKeepsEveryPointUntilTheFeatureLevelIsRaised() {
-        source.setAllowsMergedGaps(false);
-        purgeBetweenRuns(18);
-
-        assertThat(List.of(Layout.CHECKPOINTS, Layout.COMMITS, Layout.INDEXES))
-                .allMatch(prefix -> newestVersion(prefix) == 1);
-        assertRestorable(points);
-
-        source.setAllowsMergedGaps(true);
-        purgeBetweenRuns(1);
-
-        assertThat(newestVersion(Layout.CHECKPOINTS)).isEqualTo(3);
-        assertRestorable(points);
     }
 
     @Test

@@ -25,7 +25,6 @@ class RestoreGapsTest extends TransactionalSource {
     private final TargetModel target = new TargetModel();
 
     RestoreGapsTest() {
-        target.hasOffsetGaps = true;
         debits.configs.put(OffsetGaps.CONFIG, "1000");
         source.backUp();
     }
@@ -85,7 +84,6 @@ class RestoreGapsTest extends TransactionalSource {
     /** A prune by release 0.4.0 would rewrite the catalog without the gaps. */
     @Test
     void theJournalHasFormatVersion4OnceItDescribesAGap() {
-        assertThat(formatVersions(Layout.COMMITS)).doesNotContain(4);
 
         debits.offsetGaps.add(new SkippedRanges(1_000, List.of(0L), List.of(0L), List.of(1_000L)));
         source.backUp();
@@ -151,15 +149,6 @@ class RestoreGapsTest extends TransactionalSource {
         assertThat(gapsAfter(LATEST.withRename("debits", "copy"), "copy")).isEmpty();
         assertThat(gapsAfter(LATEST.withScratchPrefix("restore-drill."), "restore-drill.debits"))
                 .isEmpty();
-    }
-
-    @Test
-    void aClusterBelowTheFeatureLevelGetsNeitherTheGapNorItsConfig() {
-        target.hasOffsetGaps = false;
-
-        assertThat(plan().warnings()).anyMatch(warning -> warning.contains("debits loses fork.offset.gap"));
-        assertThat(gapsAfter(LATEST, "debits")).isEmpty();
-        assertThat(target.topic("debits").view().configs()).doesNotContainKey(OffsetGaps.CONFIG);
     }
 
     @Test

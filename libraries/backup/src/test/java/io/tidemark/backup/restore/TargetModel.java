@@ -57,7 +57,6 @@ class TargetModel implements RestoreTarget {
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
-    boolean hasOffsetGaps;
     boolean hasRetractions;
     /** The end that a topic reports, given its name and its real end; -1 if it is offline. */
     ToLongBiFunction<String, Long> reportedEnd = (name, end) -> end;
@@ -125,8 +124,7 @@ class TargetModel implements RestoreTarget {
                 topics.stream().map(topic -> topic.description.build()).toList(),
                 activeGroups,
                 1,
-                false,
-                hasOffsetGaps);
+                false);
     }
 
     @Override
