@@ -22,9 +22,6 @@ final class PartitionFollower {
 
     private static final int DOUBLINGS_MAX = 4;
 
-    /** A slower fsync does not hold back the next fetch, because the leader takes silence for a lost peer (R62). */
-    private static final long FLUSH_WAIT_MS = 500;
-
     private final ReplicationConfig config;
     private final ReplicaLog log;
     private final RequestIds numbering;
@@ -41,14 +38,6 @@ final class PartitionFollower {
     private long leaderHighWatermark;
 
     private long leaderLogStart;
-    private long leaderLogEnd;
-    /** Whether the next fetch waits for the running fsync, so that it reports both offsets. */
-    private boolean awaitsFlush;
-    /** The first tick during that wait. */
-    private long awaitsSinceMs = NONE;
-    /** Whether the leader answers the open fetch at once. Replacing it would make the leader send its batches twice. */
-    private boolean isCatchingUp;
-
     private final FollowerReads reads;
     private final OpenTransactionCheck openTransactions;
     private final LogVerification verification;
@@ -144,14 +133,7 @@ final class PartitionFollower {
         if (log.isSettled()) {
             log.requestFlush(out);
             adoptLimits(out);
-            boolean isBehind = log.logEndOffset() < leaderLogEnd;
-            if (!isBehind && log.flushBeforeCount() && log.isFlushing()) {
-                awaitsFlush = true;
-                awaitsSinceMs = NONE;
-            } else {
-                sendFetch(out);
-                isCatchingUp = isBehind && log.flushBeforeCount();
-            }
+            sendFetch(out);
         }
     }
 
@@ -184,18 +166,12 @@ final class PartitionFollower {
         onFlushed(log.flushedEndOffset() > sentFlushedOffset, out);
     }
 
-    /** Reports the new flushed offset, if the leader counts only flushed records. */
+    /** Replaces the outstanding fetch to report the new flushed offset, if the leader counts only flushed records. */
     void onFlushed(boolean moved, Effects out) {
         log.requestFlush(out);
-        boolean replacesLongPoll = moved && log.flushBeforeCount() && firstOpenFetch != NONE && !isCatchingUp;
-        if (awaitsFlush ? log.isSettled() && !(log.flushBeforeCount() && log.isFlushing()) : replacesLongPoll) {
+        if (moved && log.flushBeforeCount() && firstOpenFetch != NONE) {
             sendFetch(out);
         }
-    }
-
-    /** Whether it needs no tick before its next input. */
-    boolean isQuiet() {
-        return !awaitsFlush;
     }
 
     long retryAtMs() {
@@ -204,11 +180,6 @@ final class PartitionFollower {
 
     void onTick(long nowMs, Effects out) {
         reads.onTick(nowMs, out);
-        if (awaitsFlush && awaitsSinceMs == NONE) {
-            awaitsSinceMs = nowMs;
-        } else if (awaitsFlush && nowMs - awaitsSinceMs >= FLUSH_WAIT_MS && log.isSettled()) {
-            sendFetch(out);
-        }
         if (retryAtMs != NONE && nowMs >= retryAtMs && log.isSettled()) {
             sendFetch(out);
         }
@@ -449,7 +420,6 @@ final class PartitionFollower {
         failures = 0;
         leaderHighWatermark = reply.highWatermark();
         leaderLogStart = reply.logStartOffset();
-        leaderLogEnd = reply.logEndOffset();
         if (!reply.batches().hasRemaining()) {
             adoptLimits(out);
         }
@@ -468,8 +438,6 @@ final class PartitionFollower {
     }
 
     private void sendFetch(Effects out) {
-        awaitsFlush = false;
-        isCatchingUp = false;
         if (firstOpenFetch != NONE && openFetchOffset == log.logEndOffset()) {
             lastOpenFetch = numbering.next();
         } else {

@@ -321,18 +321,9 @@ class PartitionFollowerTest {
     class OnFlushed {
         private final ReplicaFixture flushed = ReplicaFixture.flushedOver(ReplicaFixture.emptyLog());
 
-        private List<Effect> appendTwo(long leaderEndOffset) {
+        private void appendTwo() {
             flushed.assign(assigned().leader(2));
-            flushed.reply(new FetchReply(
-                    1, null, 1, 0, 0, leaderEndOffset, null, List.of(), Batches.stored(0, 2, 1), List.of(), 0));
-            return flushed.appended(2);
-        }
-
-        private void replaceFetchAfterASlowFsync() {
-            appendTwo(2);
-            assertThat(flushed.tick(1)).isEmpty();
-            assertThat(flushed.tick(500)).containsExactly(fetch(2, 0));
-            assertThat(flushed.flushed(2)).containsExactly(fetch(3, 2));
+            flushed.replyBatches(1, 1, 0, Batches.stored(0, 2, 1));
         }
 
         private Effect.SendFetch fetch(long id, long flushedOffset) {
@@ -340,30 +331,27 @@ class PartitionFollowerTest {
         }
 
         @Test
-        void oneFetchReportsTheAppendAndItsFsync() {
-            assertThat(appendTwo(2)).containsExactly(new Effect.FlushLog(2));
+        void notifiesTheLeaderByFetchingAgain() {
+            appendTwo();
+            assertThat(flushed.appended(2)).containsExactly(new Effect.FlushLog(2), fetch(2, 0));
 
-            assertThat(flushed.flushed(2)).containsExactly(fetch(2, 2));
-        }
-
-        @Test
-        void aFollowerThatIsBehindFetchesAtOnceAndDoesNotReplaceThatFetch() {
-            assertThat(appendTwo(9)).containsExactly(new Effect.FlushLog(2), fetch(2, 0));
-
-            assertThat(flushed.flushed(2)).isEmpty();
-            assertThat(flushed.replyBatches(2, 1, 0)).containsExactly(fetch(3, 2));
+            assertThat(flushed.flushed(2)).containsExactly(fetch(3, 2));
         }
 
         @Test
         void emptyReplyToTheReplacedFetchIsIgnored() {
-            replaceFetchAfterASlowFsync();
+            appendTwo();
+            flushed.appended(2);
+            flushed.flushed(2);
 
             assertThat(flushed.replyBatches(2, 1, 0)).isEmpty();
         }
 
         @Test
         void dataForTheReplacedFetchIsTaken() {
-            replaceFetchAfterASlowFsync();
+            appendTwo();
+            flushed.appended(2);
+            flushed.flushed(2);
             ByteBuffer batch = Batches.stored(2, 1, 1);
 
             assertThat(flushed.replyBatches(2, 1, 0, batch))
