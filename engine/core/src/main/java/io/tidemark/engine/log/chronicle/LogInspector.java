@@ -2,8 +2,10 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogStore.StoredLog;
+import io.tidemark.engine.log.chronicle.files.JournalTicket;
 import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.MarkFile;
 import io.tidemark.engine.log.chronicle.segment.LogView;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
@@ -127,6 +129,11 @@ public final class LogInspector implements AutoCloseable {
         try {
             LogView view = scanned.view();
             boolean damaged = scanned.damaged();
+            List<String> faults = new ArrayList<>(scanned.faults());
+            LogMark mark = MarkFile.read(found.files().mark());
+            if (mark != null && !mark.ticket().equals(JournalTicket.NONE) && !LogScan.isSameLife(mark)) {
+                faults.add("its last records may be only in the journal; start the node, which replays it");
+            }
             return new LogVerdict(
                     found.log(),
                     scanned.asClosed(),
@@ -136,7 +143,7 @@ public final class LogInspector implements AutoCloseable {
                     scanned.epochs().lastEpoch(),
                     view.spans().size(),
                     view.sizeBytes(),
-                    List.copyOf(scanned.faults()));
+                    List.copyOf(faults));
         } finally {
             scanned.retire();
         }

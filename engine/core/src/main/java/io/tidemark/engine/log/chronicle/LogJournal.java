@@ -70,8 +70,16 @@ final class LogJournal {
         return journal.submit(new Request(commit));
     }
 
-    /** Call it once every segment of the view is fsynced. A new ticket voids the earlier entries, which that has made unnecessary. */
+    /**
+     * Call it once every segment of the view is fsynced. Afterwards the log needs none of its earlier entries, which a checkpoint
+     * or a new ticket then voids.
+     */
     void afterFsync(LogView forced) throws IOException {
+        Enlisted known = enlisted;
+        if (known != null && forced.indexOf(known.segment) < 0 && !known.segment.isForced()) {
+            // Compaction or retention has dropped it, but the manifest on disk may still list it.
+            known.segment.force();
+        }
         if (wantsTicket) {
             enlist(forced.last());
         }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
 import io.tidemark.engine.log.chronicle.journal.Journal;
+import io.tidemark.engine.log.chronicle.segment.Segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -123,7 +125,7 @@ class JournalTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"frame", "file", "headers"})
+    @ValueSource(strings = {"frame", "file", "headers", "end", "ring"})
     void aLogWhoseEntriesAreLostSaysSoAlsoAfterAnotherStart(String lost) throws IOException {
         store.enlist(0);
         store.enlist(1);
@@ -133,6 +135,8 @@ class JournalTest {
         switch (lost) {
             case "frame" -> store.corruptFrame(1);
             case "file" -> Files.delete(store.journal());
+            case "end" -> shorten(JournaledStore.RING_START + JournaledStore.BLOCK);
+            case "ring" -> shorten(JournaledStore.RING_START);
             default -> zeroHeaders(2);
         }
         store.start();
@@ -145,6 +149,10 @@ class JournalTest {
         assertThat(store.opened(1).damaged()).isFalse();
         store.enlist(0);
         assertSurvivesAPowerCut(0);
+    }
+
+    private void shorten(int bytes) throws IOException {
+        Files.write(store.journal(), Arrays.copyOf(Files.readAllBytes(store.journal()), bytes));
     }
 
     private void zeroHeaders(int copies) throws IOException {
@@ -313,6 +321,85 @@ class JournalTest {
 
         store.enlist(1);
         assertSurvivesAPowerCut(1);
+    }
+
+    @Test
+    void aLogThatWasAbsentDuringTheReplaySaysSoWhenItReturns() throws IOException {
+        store.enlist(0);
+        store.enlist(1);
+        store.cutPower();
+        Path away = Files.move(store.directoryOf(0), directory.resolve("away"));
+        store.start();
+        store.enlist(1);
+        store.close();
+        Files.move(away, store.directoryOf(0));
+        store.start();
+
+        assertThat(store.opened(0).damaged()).isTrue();
+        assertThat(store.opened(1).damaged()).isFalse();
+    }
+
+    @Test
+    void aJournalThatIsDeletedWhileItIsInUseTakesNoMoreWrites() throws IOException {
+        store.enlist(0);
+        store.enlist(1);
+        List<ByteBuffer> acknowledged = store.batches(1);
+        Files.delete(store.journal());
+
+        await().pollInSameThread().until(() -> {
+            store.append(0, 10, 1000);
+            return !store.commit(0);
+        });
+
+        store.cutPower();
+        store.start();
+        assertThat(store.batches(1)).isEqualTo(acknowledged);
+    }
+
+    @Test
+    void aSegmentThatRetentionDropsIsFsyncedWhileTheManifestStillListsIt() throws IOException {
+        store.enlist(0);
+        store.enlist(1);
+        CompletableFuture<Boolean> busy = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        Segment first = store.lastSegment(0);
+        store.faults = (operation, file) -> {
+            if (Thread.currentThread().getName().equals("log-housekeeping") && operation == Operation.FORCE) {
+                busy.complete(true);
+                released.join();
+            }
+        };
+        try {
+            store.log(1).trimTo(store.log(1).logEndOffset());
+            store.log(1).rollIfDue();
+            busy.orTimeout(10, TimeUnit.SECONDS).join();
+            store.log(0).trimTo(store.log(0).logEndOffset());
+            store.log(0).rollIfDue();
+            // As retention on a full disk and compaction do, before the segment's seal has fsynced it.
+            store.state(0).append(store.state(0).view().withoutFirst(1));
+
+            store.log(0).flush();
+
+            assertThat(first.isForced()).isTrue();
+        } finally {
+            released.complete(true);
+        }
+    }
+
+    @Test
+    void anOfflineCheckAfterAPowerCutDoesNotCallALogWithEntriesSound() throws IOException {
+        store.enlist(0);
+        store.cutPower();
+
+        try (LogInspector inspector = LogInspector.open(directory)) {
+            assertThat(inspector
+                            .verify(String.valueOf(store.directoryOf(0).getFileName()))
+                            .faults())
+                    .singleElement()
+                    .asString()
+                    .contains("journal");
+        }
+        store.start();
     }
 
     @Test

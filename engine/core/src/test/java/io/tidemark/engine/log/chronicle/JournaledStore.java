@@ -15,9 +15,11 @@ import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.MarkFile;
 import io.tidemark.engine.log.chronicle.journal.Journal;
+import io.tidemark.engine.log.chronicle.segment.Segment;
 import io.tidemark.engine.log.chronicle.space.PortableSpace;
 import io.tidemark.engine.log.chronicle.space.Volume;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,20 @@ final class JournaledStore {
 
     PartitionLog log(int partition) throws IOException {
         return opened(partition).log();
+    }
+
+    LogState state(int partition) throws IOException {
+        try {
+            Field state = ChronicleLog.class.getDeclaredField("state");
+            state.setAccessible(true);
+            return (LogState) state.get(log(partition));
+        } catch (ReflectiveOperationException failed) {
+            throw new IllegalStateException(failed);
+        }
+    }
+
+    Segment lastSegment(int partition) throws IOException {
+        return Objects.requireNonNull(state(partition).view().last()).segment();
     }
 
     ByteBuffer append(int partition, int valueBytes, long timeMs) throws IOException {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -42,9 +43,10 @@ public final class Journal {
     private final Logs logs;
     private final Queue<Tail> waiting = new ConcurrentLinkedQueue<>();
     private final Thread thread = daemon(this::run, "log-journal");
-    private final Runnable wake = () -> LockSupport.unpark(thread);
+    private final Runnable wake = this::unpark;
     private final Checkpoints checkpoints;
     private final long id;
+    private final Set<Long> skipped;
     private JournalHeader header;
     private long head;
     private long growsAtNanos = System.nanoTime();
@@ -82,6 +84,7 @@ public final class Journal {
         this.logs = logs;
         this.header = header;
         this.id = header.id();
+        this.skipped = Set.copyOf(header.skipped());
         this.head = header.checkpoint();
         this.checkpoints = new Checkpoints(logs::settle, wake);
     }
@@ -97,17 +100,18 @@ public final class Journal {
             throws IOException {
         Path path = directory.resolve(FILE);
         long capacity = Long.highestOneBit(Math.max(CAPACITY_MIN, Math.min(CAPACITY_MAX, limitBytes)));
-        JournalHeader header = new JournalHeader(newId(), capacity, 0);
+        JournalHeader header = new JournalHeader(newId(), capacity, 0, 0, List.of());
         if (Files.exists(path)) {
             try (RingFile file = new RingFile(path)) {
                 JournalHeader found = file.readHeader();
-                long end = found == null ? -1 : new Replay(file, found, directories).run();
-                if (found != null && end >= 0) {
-                    header = new JournalHeader(found.id(), capacity, nextLap(end));
+                Replay replay = found == null ? null : new Replay(file, found, directories);
+                long end = replay == null ? -1 : replay.run();
+                if (found != null && replay != null && end >= 0) {
+                    header = found.restarted(capacity, nextLap(end), replay.skipped());
                 } else {
                     LOGGER.warn("{} is corrupt; after a power failure, its logs may lack their last records", path);
                 }
-                if (file.ringBytes() > 0 || found == null) {
+                if (file.ringBytes() > 0 || end < 0) {
                     file.writeHeader(header);
                     file.shrink();
                 }
@@ -134,7 +138,7 @@ public final class Journal {
 
     /** Whether a log whose mark has this ticket may have had entries that were not replayed. */
     public boolean hasLost(JournalTicket ticket) {
-        return ticket.journalId() != JournalTicket.NONE.journalId() && ticket.journalId() != id;
+        return !ticket.equals(JournalTicket.NONE) && (ticket.journalId() != id || skipped.contains(ticket.number()));
     }
 
     /** A ticket for a log's mark; null until the file exists, which this brings about, and after a failure. */
@@ -160,6 +164,10 @@ public final class Journal {
         return wake;
     }
 
+    private void unpark() {
+        LockSupport.unpark(thread);
+    }
+
     private void declineAll() {
         for (Tail tail = waiting.poll(); tail != null; tail = waiting.poll()) {
             tail.onDeclined();
@@ -170,7 +178,7 @@ public final class Journal {
     private void run() {
         List<Tail> copied = new ArrayList<>();
         try (RingFile file = new RingFile(path)) {
-            ByteBuffer frame = RingFile.aligned(Frames.MAX_BYTES);
+            ByteBuffer frame = ByteBuffer.allocateDirect(Frames.MAX_BYTES);
             file.writeHeader(header);
             DurableFiles.forceDirectory(
                     Objects.requireNonNull(path.toAbsolutePath().getParent()));
@@ -179,6 +187,7 @@ public final class Journal {
                 if (waiting.isEmpty()) {
                     LockSupport.parkNanos(this, checkpoints.idleNanos());
                 } else if (hasRoom(file, frame)) {
+                    file.requireLinked();
                     commit(file, frame, copied);
                 } else {
                     declineAll();
@@ -186,11 +195,13 @@ public final class Journal {
                 checkpoint(file);
             }
             if (!isAbandoned && checkpoints.finish()) {
-                file.writeHeader(header.at(nextLap(head)));
+                file.writeHeader(header.at(nextLap(head)).withRingBytes(0));
                 file.shrink();
             }
         } catch (IOException | RuntimeException | OutOfMemoryError failed) {
             LOGGER.error("Failed to write {}; until a restart, each log fsyncs its own writes", path, failed);
+            isReady = false;
+            checkpoints.finish();
         } finally {
             isReady = false;
             hasEnded = true;
@@ -210,7 +221,7 @@ public final class Journal {
     }
 
     /** Whether the largest frame would overwrite none that a replay needs, and the file has its blocks. */
-    private boolean hasRoom(RingFile file, ByteBuffer scratch) {
+    private boolean hasRoom(RingFile file, ByteBuffer scratch) throws IOException {
         long capacity = header.capacity();
         if (head + Frames.MAX_BYTES - header.checkpoint() > capacity) {
             return false;
@@ -219,7 +230,10 @@ public final class Journal {
             if (System.nanoTime() - growsAtNanos < 0) {
                 return false;
             }
-            if (!grow(file, scratch)) {
+            if (grow(file, scratch)) {
+                header = header.withRingBytes(file.ringBytes());
+                file.writeHeader(header);
+            } else {
                 growsAtNanos = System.nanoTime() + GROWTH_RETRY_NANOS;
             }
         }

@@ -13,7 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,8 +28,10 @@ final class Replay {
     private final RingFile file;
     private final JournalHeader header;
     private final Map<LogIdentity, Path> directories;
-    private final ByteBuffer frame = RingFile.aligned(Frames.MAX_BYTES);
+    private final ByteBuffer frame = ByteBuffer.allocateDirect(Frames.MAX_BYTES);
     private final Map<LogIdentity, Target> targets = new LinkedHashMap<>();
+
+    private final Set<Long> skipped = new LinkedHashSet<>();
 
     /** A log, and the last entry that was written to it. A ticket is for one segment. */
     private static final class Target {
@@ -47,7 +52,7 @@ final class Replay {
         this.directories = directories;
     }
 
-    /** Returns the position behind the last frame; -1 if a frame before the last is unreadable, so that records may be lost. */
+    /** Returns the position behind the last frame; -1 if the file is too short or a frame before the last is unreadable, so that records may be lost. */
     long run() throws IOException {
         long position = header.checkpoint();
         while (load(position)) {
@@ -67,7 +72,12 @@ final class Replay {
         if (logs > 0) {
             LOGGER.info("Replayed the journal into {} logs", logs);
         }
-        return hasFrameAfter(position) ? -1 : position;
+        return file.ringBytes() < header.ringBytes() || hasFrameAfter(position) ? -1 : position;
+    }
+
+    /** The tickets of the entries whose log has no directory. */
+    Stream<Long> skipped() {
+        return skipped.stream();
     }
 
     private boolean load(long position) throws IOException {
@@ -95,6 +105,7 @@ final class Replay {
     private void apply(JournalEntry entry) throws IOException {
         Path directory = directories.get(entry.log());
         if (directory == null) {
+            skipped.add(entry.ticket());
             return;
         }
         Target target = targets.get(entry.log());

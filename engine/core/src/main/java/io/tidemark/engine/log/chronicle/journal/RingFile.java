@@ -5,32 +5,39 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The journal's file: two copies of the header, and a ring of frames. One thread at a time. */
 final class RingFile implements Closeable {
     private static final int RING_START = 2 * Frames.BLOCK_BYTES;
 
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Path path;
     private final FileChannel channel;
-    private final ByteBuffer block = aligned(Frames.BLOCK_BYTES);
+    private final ByteBuffer block = ByteBuffer.allocateDirect(Frames.BLOCK_BYTES);
     private long ringBytes;
+    private long checkedNanos = System.nanoTime();
 
     /** Creates the file if it is missing. */
     RingFile(Path path) throws IOException {
-        channel = open(path);
+        this.path = path;
+        channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         ringBytes = Math.max(0, channel.size() - RING_START) & -Frames.MAX_BYTES;
     }
 
-    private static FileChannel open(Path path) throws IOException {
-        return FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-    }
-
-    static ByteBuffer aligned(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + Frames.BLOCK_BYTES)
-                .alignedSlice(Frames.BLOCK_BYTES)
-                .slice(0, bytes);
+    /** A write to an open file succeeds even after its deletion. Looks once a second. */
+    void requireLinked() throws IOException {
+        if (System.nanoTime() - checkedNanos >= CHECK_NANOS) {
+            checkedNanos = System.nanoTime();
+            if (Files.size(path) < RING_START + ringBytes) {
+                throw new IOException(path + " has been truncated");
+            }
+        }
     }
 
     /** Null if neither copy is intact. */
