@@ -85,8 +85,9 @@ final class DeliveredImage {
                 LOG.error("The quorum was recovered while this node was running; restart the node");
             }
             superseded = true;
-        } else if (whole.index() > before.index() && whole.featureLevel() >= image.featureLevel() && isOurs(whole)) {
-            moveTo(whole, ClusterImages.diff(before, whole));
+        } else if (whole.index() > image.index() && whole.featureLevel() >= image.featureLevel() && isOurs(whole)) {
+            // A withheld image is no measure: it may come from an older voter that has missed the migration.
+            moveTo(whole, ClusterImages.diff(image, whole));
         }
     }
 

@@ -189,7 +189,7 @@ public final class RemoteMetadataClient implements MetadataClient {
     private final class Delivery implements ImageFollower.ImageSink {
         @Override
         public long appliedIndex() {
-            return delivered.received().index();
+            return delivered.image().index();
         }
 
         @Override

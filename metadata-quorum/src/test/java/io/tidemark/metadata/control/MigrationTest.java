@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
@@ -96,9 +97,9 @@ class MigrationTest {
         cluster.ok(MIGRATE);
 
         assertThat(cluster.image.topicIds()).doesNotContainKey(RESERVED).containsEntry(RESERVED + ".user2", live);
-        assertThat(cluster.image.topics().get(deleted).name()).isEqualTo(RESERVED + ".user2");
-        assertThat(cluster.image.topics().get(live).partitions())
-                .isEqualTo(before.topics().get(live).partitions());
+        assertThat(requireNonNull(cluster.image.topics().get(deleted)).name()).isEqualTo(RESERVED + ".user2");
+        assertThat(requireNonNull(cluster.image.topics().get(live)).partitions())
+                .isEqualTo(requireNonNull(before.topics().get(live)).partitions());
         assertThat(TopicConfigs.of(cluster.image, live).wasAlwaysFlushed()).isFalse();
     }
 

@@ -136,4 +136,14 @@ class DeliveredImageTest {
                 .setDelta(MetadataCodec.toProto(ClusterDelta.empty(from, to)))
                 .build();
     }
+
+    /** An older voter that missed the migration has a later index at the old level. */
+    @Test
+    void aWithheldImageGivesWayToAMigratedOneOfAnyIndex() {
+        delivered.apply(image(9, 11));
+
+        delivered.apply(image(8));
+
+        assertThat(delivered.image().index()).isEqualTo(8);
+    }
 }
