@@ -63,7 +63,8 @@ final class KeyFormats {
                 }
                 return ((PEMKeyPair) key).getPrivateKeyInfo().getEncoded();
             } catch (PKCSException e) {
-                throw e.getCause() instanceof OperatorCreationException
+                // It cannot derive a key from an empty password either.
+                throw e.getCause() instanceof OperatorCreationException && !password.isEmpty()
                         ? new NoSuchAlgorithmException(e)
                         : new GeneralSecurityException(e);
             }

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.apache.commons.io.ByteOrderMark;
 import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
@@ -36,15 +35,20 @@ public final class Pem {
     static final int DER_SEQUENCE = 0x30;
 
     private static final int FILE_MAX_BYTES = 1 << 20;
+    private static final Pattern DEK_INFO = Pattern.compile("DEK-Info: *[\\w-]+,\\p{XDigit}{16}(\\p{XDigit}{16})?");
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
 
     private Pem() {}
 
     private record Block(String label, String body) {
+        /** With the line breaks that a shell variable may have removed. */
         String text() {
+            Matcher cipher = DEK_INFO.matcher(body);
+            boolean hasHeaders = cipher.find();
             return "-----BEGIN " + label + "-----\n"
-                    + body.lines().map(String::strip).collect(Collectors.joining("\n")) + "\n-----END " + label
-                    + "-----";
+                    + (hasHeaders ? "Proc-Type: 4,ENCRYPTED\n" + cipher.group() + "\n\n" : "")
+                    + body.substring(hasHeaders ? cipher.end() : 0).replaceAll("\\s", "")
+                    + "\n-----END " + label + "-----";
         }
 
         byte[] decode() {

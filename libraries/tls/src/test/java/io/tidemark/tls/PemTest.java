@@ -154,6 +154,9 @@ class PemTest {
             Files.writeString(directory.resolve("password"), "sécret");
             openssl(encrypt + " -in key -out encrypted -passout file:password");
             Path encrypted = directory.resolve("encrypted");
+            assertThat(Pem.privateKey(file(Files.readString(encrypted).replace('\n', ' ')), "sécret"))
+                    .isEqualTo(Pem.privateKey(encrypted, "sécret"));
+            assertThatThrownBy(() -> Pem.privateKey(encrypted, "")).hasMessageContaining("check the password");
 
             assertThat(KeyMaterial.load(directory.resolve("crt"), encrypted, new StorePasswords("sécret", null, null)))
                     .hasToString("CN=n");
