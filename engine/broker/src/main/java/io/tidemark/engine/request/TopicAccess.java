@@ -117,10 +117,10 @@ public final class TopicAccess {
                     ErrorCode.ERROR_CODE_INCONSISTENT_TOPIC_ID,
                     "topic \"" + name + "\" has id " + topic.topicId() + ", not " + id);
         }
-        return partitionOf(current, topic, wanted.partition(), permission);
+        return partitionOf(topic, wanted.partition(), permission);
     }
 
-    private static Resolved partitionOf(ClusterImage image, TopicImage topic, int partition, Permission permission) {
+    private static Resolved partitionOf(TopicImage topic, int partition, Permission permission) {
         if (partition < 0 || partition >= topic.partitions().size()) {
             return Resolved.refused(
                     ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,

@@ -38,7 +38,6 @@ public final class SharedAccess {
     /** With the carried keys and the state at the promotion, it must fit into one metadata entry. */
     private static final int BYTES_MAX = 48 << 10;
 
-    private final ClusterImage image;
     private final MirrorLink link;
     private final MirrorSharedAccess before;
     private final List<Acl> sourceAcls;
@@ -60,7 +59,6 @@ public final class SharedAccess {
             List<Acl> sourceAcls,
             @Nullable AccessSync users,
             Predicate<Acl> isMirrored) {
-        this.image = image;
         this.link = link;
         this.before = link.getSharedAccess();
         this.sourceAcls = sourceAcls;

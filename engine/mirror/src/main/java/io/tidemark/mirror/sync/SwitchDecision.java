@@ -94,7 +94,7 @@ public final class SwitchDecision {
             case MIRROR_SWITCH_FAILOVER -> failover(image, wallMs, groups);
             case MIRROR_SWITCH_FAILBACK -> failback(image, groups);
             case MIRROR_SWITCH_RESYNC -> resync(image);
-            case MIRROR_SWITCH_ABORT -> abort(image);
+            case MIRROR_SWITCH_ABORT -> abort();
             default -> throw new LinkException("the kind of switch is missing or unknown");
         }
         plan.setTransactionsAtRisk(Cuts.isAtRisk(plan.getFindingsList()));
@@ -151,7 +151,7 @@ public final class SwitchDecision {
             plan.addSteps("Reverse the link, so that " + source() + " mirrors this cluster.");
             warnOfOtherTopics(image);
         }
-        warnOfClients(image);
+        warnOfClients();
         StreamsState.switchoverWarning(mirror.getTopicsList(), link.getSpec().getRedirectClients())
                 .ifPresent(this::warn);
         MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
@@ -164,7 +164,7 @@ public final class SwitchDecision {
         enter(MIRROR_PHASE_DRAINING);
     }
 
-    private void warnOfClients(ClusterImage image) {
+    private void warnOfClients() {
         boolean redirects = link.getSpec().getRedirectClients();
         if (!link.getSpec().getSkipGroups()) {
             warn(WarningCode.LATE_COMMITS_NOT_COPIED.of(
@@ -193,7 +193,7 @@ public final class SwitchDecision {
                 .toList();
     }
 
-    private void abort(ClusterImage image) {
+    private void abort() {
         if (link.getPhase() == MIRROR_PHASE_MIRRORING) {
             plan.addSteps(
                     link.getSourceFenced()

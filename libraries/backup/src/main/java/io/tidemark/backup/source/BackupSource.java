@@ -186,16 +186,6 @@ public interface BackupSource extends AutoCloseable {
         return exclusions().stream().map(WarningCode.OTHER_EXCLUSION::of).toList();
     }
 
-    /** Has no effect: a backup always merges gaps. */
-    default boolean allowsMergedGaps() {
-        return true;
-    }
-
-    /** Has no effect: a backup always writes format version 4. */
-    default boolean allowsVersion4() {
-        return true;
-    }
-
     /** All ACLs, in a stable order; nothing if the source does not support them. */
     default Optional<List<Acl>> acls() {
         return Optional.empty();

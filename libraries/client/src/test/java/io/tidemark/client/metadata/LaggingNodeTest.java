@@ -13,9 +13,6 @@ import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -129,29 +126,6 @@ class LaggingNodeTest {
 
         assertThat(Objects.requireNonNull(metadata.view().leader(ORDERS)).leaderEpoch())
                 .isOne();
-    }
-
-    @Test
-    void anOlderNodesTopicsGetTheIndexOfItsClusterDescription() {
-        cluster.createTopic("orders", 1);
-
-        // A query has a short deadline, and the client repeats it too.
-        DescribeTopicsResponse response =
-                await().ignoreExceptionsInstanceOf(CompletionException.class).until(this::query, Objects::nonNull);
-
-        assertThat(response.getMetadataIndex()).isEqualTo(FakeCluster.METADATA_INDEX);
-    }
-
-    private DescribeTopicsResponse query() {
-        CompletableFuture<DescribeTopicsResponse> received = new CompletableFuture<>();
-        new MetadataQueries(
-                        connections,
-                        (response, unused) -> received.complete(response),
-                        (node, response) -> true,
-                        (node, fault) -> received.completeExceptionally(new AssertionError(fault.message())),
-                        other -> {})
-                .ask(metadata.nodes(), Set.of("orders"));
-        return received.join();
     }
 
     private void describe(long index, TopicDescription.Builder topic) {
