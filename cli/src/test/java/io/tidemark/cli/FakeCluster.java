@@ -76,6 +76,7 @@ public final class FakeCluster implements Clients {
     public long diskHeadroomBytes;
     public long diskUsableBytes = 60_000_000_000L;
     public int brokerCount = 3;
+    public String clusterId = "fake";
     public int featureLevel = 1;
     public int controllerId = 1;
 
@@ -390,7 +391,7 @@ public final class FakeCluster implements Clients {
         @Override
         public DescribeClusterResponse describeCluster() {
             DescribeClusterResponse.Builder cluster =
-                    DescribeClusterResponse.newBuilder().setClusterId("fake").setControllerId(controllerId);
+                    DescribeClusterResponse.newBuilder().setClusterId(clusterId).setControllerId(controllerId);
             for (int brokerId = 1; brokerId <= brokerCount; brokerId++) {
                 cluster.addBrokers(BrokerDescription.newBuilder()
                         .setBrokerId(brokerId)

@@ -2,6 +2,7 @@
 package io.tidemark.cli.broker;
 
 import io.tidemark.cli.terminal.ClusterOptions;
+import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
@@ -37,6 +38,10 @@ final class BrokerList implements Callable<Integer> {
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             described = admin.describeCluster();
             topics = admin.describeTopics(List.of());
+        }
+        if (described.getClusterId().isEmpty()) {
+            throw CommandException.failed(
+                    "the node has not loaded the cluster's metadata yet; see its log, or ask another with --bootstrap-server");
         }
         List<BrokerLoad> brokers = described.getBrokersList().stream()
                 .map(broker -> BrokerLoad.of(broker, topics))

@@ -27,6 +27,16 @@ class BrokerCommandTest {
     }
 
     @Test
+    void aNodeWithoutMetadataDoesNotPassForAClusterWithoutBrokers() {
+        cluster.clusterId = "";
+
+        CommandRun run = CommandRun.of(cluster, "broker", "list");
+
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err()).contains("has not loaded the cluster's metadata");
+    }
+
+    @Test
     void theWideFormHasEpochs() {
         cluster.create("orders", 1, 2);
 

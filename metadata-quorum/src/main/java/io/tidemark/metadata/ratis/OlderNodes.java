@@ -68,7 +68,8 @@ public final class OlderNodes {
                 .map(voter -> "cannot join the cluster: node " + voter.getNodeId()
                         + " runs an older release at feature level "
                         + FeatureLevel.of(voter.getFeatureLevel()) + ", and a rolling upgrade needs level "
-                        + FeatureLevel.OLDEST_SERVED + ". This node can return to its previous release. To upgrade, "
+                        + FeatureLevel.OLDEST_SERVED
+                        + ". If the cluster is migrated already, stop that node. Otherwise this node can return to its previous release. To upgrade, "
                         + FeatureLevel.HOW_TO_MIGRATE)
                 .orElse(null);
     }
