@@ -30,7 +30,7 @@ class DefaultQueueTest {
     private static final int DELIVERIES = 5;
 
     @TempDir
-    static Path directory;
+    static Path directory = Path.of("");
 
     private static SecuredSite site;
 

@@ -22,7 +22,7 @@ class ExposureTest {
             " listeners=IN://127.0.0.1:9092,OUT://192.0.2.1:9095 inter.broker.listener.name=IN";
 
     @TempDir
-    Path directory;
+    Path directory = Path.of("");
 
     private NodeConfig config(String settings) throws ConfigException {
         Map<String, String> all = new HashMap<>(Map.of(

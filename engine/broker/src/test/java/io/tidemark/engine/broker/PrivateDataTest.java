@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Other users of the machine cannot enter a data directory, whoever created it. */
 class PrivateDataTest {
     @TempDir
-    Path parent;
+    Path parent = Path.of("");
 
     @Test
     void formattingCreatesAPrivateDirectory() throws IOException {
