@@ -161,7 +161,7 @@ class ExtremesTest {
                 Map<String, Object> visible = new TreeMap<>(expected);
                 if (!scheme.isEmpty()) {
                     // The Kafka listener does not list the configs that Kafka lacks.
-                    visible.put("delete.grace.ms", "0");
+                    visible.put("delete.grace.ms", "86400000");
                 }
                 link("extreme", scheme, topic);
                 eventually(() -> assertThat(contents(TARGET, topic))
