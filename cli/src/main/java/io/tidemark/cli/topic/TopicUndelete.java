@@ -8,6 +8,8 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.warning.Names;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -68,8 +70,22 @@ final class TopicUndelete implements Callable<Integer> {
                                 + " the deletion are in " + restored
                                 + ". 'tidemark topic rename' can exchange the names.");
             }
-            return isDisplaced ? ExitCode.UNHEALTHY : ExitCode.OK;
+            return reportAbandoned(admin, restored) || isDisplaced ? ExitCode.UNHEALTHY : ExitCode.OK;
         }
+    }
+
+    private boolean reportAbandoned(Admin admin, String topic) {
+        List<String> abandoned = admin.describeTopics(List.of(topic)).get(0).getPartitionsList().stream()
+                .filter(each -> each.getIsrCount() + each.getElrCount() + each.getLastKnownElrCount() == 0)
+                .map(each -> String.valueOf(each.getPartition()))
+                .toList();
+        if (!abandoned.isEmpty()) {
+            session.terminal()
+                    .warn("partition " + Names.brief(abandoned) + " is offline, because its brokers were unregistered."
+                            + " Start one of them on its old disk, and run 'tidemark partition elect " + topic
+                            + " --unclean', or restore a backup.");
+        }
+        return !abandoned.isEmpty();
     }
 
     private String besideName(String id) {

@@ -6,7 +6,6 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.stream.Stream;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Forgets a broker that is fenced and will not come back. It stops being a candidate for leadership everywhere; it stays
  * among the replicas until a reassignment takes it out. Where it is the last that may hold the records it is not forgotten,
- * unless their topic is deleted, whose grace period then ends.
+ * unless their topic is deleted. That partition then has no candidate, and the topic can still be restored with its others.
  */
 final class BrokerRemoval {
     private final ClusterDraft cluster;
@@ -42,15 +41,7 @@ final class BrokerRemoval {
 
     private Decision decide() {
         cluster.remove(brokerId);
-        for (TopicImage topic : cluster.before().topics().values()) {
-            if (topic.isDeleted()
-                    && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS
-                    && topic.partitions().stream().anyMatch(this::isLastHolder)) {
-                cluster.delete(topic.topicId());
-            } else {
-                cluster.forEachPartition(topic, this::leave);
-            }
-        }
+        cluster.before().topics().values().forEach(topic -> cluster.forEachPartition(topic, this::leave));
         PartitionKey last = lastHolderOf;
         return last == null
                 ? cluster.done()
@@ -78,7 +69,8 @@ final class BrokerRemoval {
         PartitionDraft draft = new PartitionDraft(partition);
         draft.elr = BrokerIds.without(draft.elr, List.of(brokerId));
         draft.lastKnownElr = BrokerIds.without(draft.lastKnownElr, List.of(brokerId));
-        if (isLastHolder(partition)) {
+        boolean isExpendable = cluster.isDeleted(key.topicId()) && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+        if (isLastHolder(partition) && !isExpendable) {
             lastHolderOf = key;
             return;
         }

@@ -108,14 +108,18 @@ class TopicDeletionTest {
     }
 
     @Test
-    void aDeletedTopicOutlastsTheRemovalOfAllButItsLastBroker() {
+    void aDeletedTopicOutlastsTheRemovalOfItsBrokers() {
         cluster.upgraded().ok(new DeleteTopic(TOPIC, null));
         for (int id = 0; id < 3; id++) {
-            assertThat(cluster.image.topics()).containsKey(TOPIC);
             cluster.ok(new ClusterCommand.FenceBrokers(List.of(cluster.life(id))));
             cluster.ok(new ClusterCommand.UnregisterBroker(cluster.life(id)));
         }
-        assertThat(cluster.image.topics()).isEmpty();
+
+        cluster.ok(new UndeleteTopic(TOPIC, ""));
+
+        assertThat(cluster.p0().leader()).isEqualTo(PartitionImage.NO_LEADER);
+        assertThat(cluster.p0().elr()).isEmpty();
+        assertThat(cluster.p0().lastKnownElr()).isEmpty();
     }
 
     @Test
