@@ -12,6 +12,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
+import io.tidemark.metadata.control.ForgottenUnits;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
@@ -25,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +59,7 @@ public final class CleanupPlan {
      */
     public boolean allowsConfigs(ConsentOptions consent, String topic, Map<String, String> set, List<String> remove) {
         Map<String, String> valid = validRules(set);
-        planShortGrace(set);
+        planForgottenUnits(set);
         List<String> removed =
                 remove.stream().filter(CleanupRules.CONFIGS::contains).toList();
         if (!consent.isConfirmed() && !(valid.isEmpty() && removed.isEmpty())) {
@@ -74,8 +74,7 @@ public final class CleanupPlan {
 
     /** As {@link #allowsConfigs}, for a new topic. */
     boolean allowsCreation(ConsentOptions consent, String topic, Map<String, String> configs) {
-        planShortRetention(CleanupRules.of(Map.of()), CleanupRules.of(validRules(configs)));
-        planShortGrace(configs);
+        planForgottenUnits(configs);
         return decide(consent, "create topic " + topic);
     }
 
@@ -113,7 +112,6 @@ public final class CleanupPlan {
         }
         configs.putAll(set);
         CleanupRules after = CleanupRules.of(configs);
-        planShortRetention(before, after);
         if (after.deletesMoreThan(before)) {
             surveyChanges(List.of(new Change(admin.describeTopics(List.of(name)).get(0), before, after)));
         }
@@ -127,7 +125,6 @@ public final class CleanupPlan {
                 .forEach(entry -> steps.add("replace " + entry.getName() + "=" + entry.getValue()
                         + " with the brokers' own setting, which may delete records"));
         Map<String, String> defaults = values(entries);
-        planShortRetention(rules(defaults, Map.of(), Map.of()), rules(defaults, set, Map.of()));
         surveyChanges(admin.describeTopics(List.of()).stream()
                 .map(topic -> new Change(
                         topic,
@@ -136,25 +133,8 @@ public final class CleanupPlan {
                 .toList());
     }
 
-    /** Nobody writes 0 by forgetting a unit. */
-    private void planShortGrace(Map<String, String> set) {
-        String name = TopicConfigs.DELETE_GRACE_MS.name();
-        String given = set.get(name);
-        if (given != null && TopicConfigs.problems(Map.of(name, given)).isEmpty()) {
-            long graceMs = Long.parseLong(Objects.requireNonNull(
-                    TopicConfigs.canonical(Map.of(name, given)).get(name)));
-            if (graceMs > 0 && graceMs < SOON_MS) {
-                steps.add("keep a deleted topic for only " + duration(graceMs) + " (" + name
-                        + " takes a unit, such as 7d)");
-            }
-        }
-    }
-
-    private void planShortRetention(CleanupRules before, CleanupRules after) {
-        if (after.expiresSoonerThan(before) && after.retentionMs() < SOON_MS) {
-            steps.add("keep new records for only " + duration(after.retentionMs())
-                    + " (retention.ms takes a unit, such as 30d)");
-        }
+    private void planForgottenUnits(Map<String, String> set) {
+        set.forEach((name, typed) -> ForgottenUnits.effect(name, typed).ifPresent(steps::add));
     }
 
     /** The release of a hold asks about retention, but cannot know that compaction is new. */

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "create",
-        description = "Create a topic. A retention of less than a minute needs --yes.",
+        description = "Create a topic. A tiny retention without a unit needs --yes.",
         footer = {"", "Example:", "  tidemark topic create orders --partitions 6 --replication-factor 3"})
 final class TopicCreate implements Callable<Integer> {
     private static final int SAFE_REPLICATION_FACTOR = 3;

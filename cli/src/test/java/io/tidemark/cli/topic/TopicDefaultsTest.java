@@ -183,14 +183,17 @@ class TopicDefaultsTest {
     void aRetentionOfSecondsNeedsConsentBeforeThereAreRecords() {
         ADMIN.createTopic("empty", 1, 1, Map.of());
 
-        assertThat(run(2, "topic alter empty --set retention.ms=30").err()).contains("0.03s", "a unit, such as 30d");
+        assertThat(run(2, "topic alter empty --set retention.ms=30").err()).contains("30 ms", "such as 30d");
+        assertThat(run(2, "topic alter empty --set retention.bytes=500").err()).contains("500 B", "such as 500GB");
+        assertThat(run(2, "config set retention.bytes=0").err()).contains("-1 for no limit");
+        run(0, "topic alter empty --set retention.ms=30s");
     }
 
     @Test
     void aNewTopicWithARetentionOfSecondsNeedsConsent() {
         String command = "topic create brief --config retention.ms=30";
 
-        assertThat(run(2, command).err()).contains("0.03s", "a unit, such as 30d", "--yes");
+        assertThat(run(2, command).err()).contains("30 ms", "such as 30d", "--yes");
         assertThat(run(0, command + " --dry-run").err()).startsWith("would ");
         assertThat(run(0, "topic create brief --dry-run").err()).startsWith("would create topic brief");
         assertThat(ADMIN.listTopics()).extracting(TopicListing::getName).doesNotContain("brief");
@@ -205,7 +208,7 @@ class TopicDefaultsTest {
     void aGracePeriodOfSecondsNeedsConsentButNoneAtAllDoesNot() {
         run(0, "topic create fleeting --config delete.grace.ms=0");
         for (String command : List.of("topic create other --config", "topic alter fleeting --set", "config set")) {
-            assertThat(run(2, command + " delete.grace.ms=7").err()).contains("0.007s", "a unit, such as 7d", "--yes");
+            assertThat(run(2, command + " delete.grace.ms=7").err()).contains("7 ms", "such as 7d", "--yes");
         }
         run(0, "topic alter fleeting --set delete.grace.ms=7d");
         run(0, "topic delete fleeting --purge");

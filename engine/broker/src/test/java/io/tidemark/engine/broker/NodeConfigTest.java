@@ -140,6 +140,10 @@ class NodeConfigTest {
             log.dirs                 | ~/data                 | not expanded
             log.dirs                 | "/data"                | remove the quotes
             log.dirs                 | /data # fast disk      | comment on its own line
+            log.retention.ms         | 30                     | such as 30d
+            log.retention.ms         | 0                      | -1 for no limit
+            log.retention.bytes      | 500                    | such as 500GB
+            delete.grace.ms          | 7                      | such as 7d
             log.retention.hours      | 0                      | must be -1 for no limit
             authorizer.mode          | audit                  | needs ssl.certificate.location
             authentication.required  | true                   | needs ssl.certificate.location
@@ -157,6 +161,12 @@ class NodeConfigTest {
             """)
     void namesTheCauseOfAMistake(String key, String value, String message) {
         assertRefused(key, value, message);
+    }
+
+    @Test
+    void takesATinyLimitThatHasAUnit() throws Exception {
+        assertThat(with("log.retention.ms", "30ms").effective()).containsEntry("log.retention.ms", "30");
+        assertThat(with("log.retention.bytes", "500B").effective()).containsEntry("log.retention.bytes", "500");
     }
 
     @Test

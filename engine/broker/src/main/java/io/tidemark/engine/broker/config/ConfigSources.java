@@ -2,6 +2,7 @@
 package io.tidemark.engine.broker.config;
 
 import io.tidemark.config.Setting;
+import io.tidemark.metadata.control.ForgottenUnits;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,6 +118,11 @@ public final class ConfigSources {
             ConfigKey.ALL
                     .problems(Map.of(name, value))
                     .forEach(problem -> problems.add(origins.getOrDefault(name, "derived") + ": " + problem));
+            // Topic configs have these names without the prefix.
+            ForgottenUnits.effect(name.replaceFirst("^log\\.", ""), value)
+                    .filter(effect ->
+                            ConfigKey.ALL.problems(Map.of(name, value)).isEmpty())
+                    .ifPresent(effect -> problems.add(origins.get(name) + ": " + name + " would " + effect));
             return value;
         }
         try {
