@@ -94,7 +94,7 @@ public final class Backup implements AutoCloseable {
         checkSelection(topics.values(), hidesGroups, continuously);
         reportExclusions(topics.values());
         ClusterReport report =
-                outages.outlast(() -> new ClusterReport(source, store.location(), topics.keySet(), options.listener));
+                outages.outlast(() -> new ClusterReport(source, store, topics.keySet(), options.listener));
         try {
             Repository repository = open(outages, clusterId, report);
             try (BackupLoop loop = new BackupLoop(

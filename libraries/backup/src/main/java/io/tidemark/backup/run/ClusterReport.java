@@ -4,14 +4,17 @@ package io.tidemark.backup.run;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.warning.WarningCode;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Keeps the cluster's record of one location's restorable points equal to what the repository there holds. */
 final class ClusterReport {
@@ -24,20 +27,33 @@ final class ClusterReport {
     /** What the cluster has recorded for this location, by topic id. */
     private final Map<UUID, Long> recorded;
 
+    /** The location without symbolic links. If it differs, it is recorded with no restorable point, to be known by either path. */
+    private final String resolved;
+
+    private final Set<UUID> recordedAsResolved;
+
     private long nextMs = Long.MIN_VALUE;
 
-    ClusterReport(BackupSource source, String location, Set<UUID> visibleTopics, BackupListener listener) {
+    ClusterReport(BackupSource source, ObjectStore store, Set<UUID> visibleTopics, BackupListener listener) {
         this.source = source;
-        this.location = location;
+        this.location = store.location();
+        this.resolved = store.resolvedLocation();
         this.listener = listener;
         this.recorded = new HashMap<>(source.reported(location));
         // A report that names a topic without permission on it is refused.
         recorded.keySet().retainAll(visibleTopics);
+        this.recordedAsResolved =
+                new HashSet<>(isLinked() ? source.reported(resolved).keySet() : Set.of());
+        recordedAsResolved.retainAll(visibleTopics);
+    }
+
+    private boolean isLinked() {
+        return !resolved.equals(location);
     }
 
     /** Whether the cluster has been backed up to this location before. */
     boolean knowsLocation() {
-        return !recorded.isEmpty();
+        return !recorded.isEmpty() || !recordedAsResolved.isEmpty();
     }
 
     /** Warns, and corrects the record, if the repository holds less than an earlier run reported. */
@@ -97,12 +113,25 @@ final class ClusterReport {
         try {
             source.report(location, Map.copyOf(recorded));
             recorded.keySet().retainAll(held.keySet());
+            if (isLinked()) {
+                recordResolved(held.keySet());
+            }
             return true;
         } catch (TidemarkException e) {
             listener.onFinding(WarningCode.BACKUP_NOT_REPORTED.of(
                     "Failed to report the backup to the cluster, so 'tidemark doctor' may show an outdated one: "
                             + e.getMessage()));
             return false;
+        }
+    }
+
+    private void recordResolved(Set<UUID> topics) {
+        Map<UUID, Long> added = topics.stream()
+                .filter(id -> !recordedAsResolved.contains(id))
+                .collect(Collectors.toMap(id -> id, id -> 0L));
+        if (!added.isEmpty()) {
+            source.report(resolved, added);
+            recordedAsResolved.addAll(added.keySet());
         }
     }
 

@@ -54,6 +54,15 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @Override
+    public String resolvedLocation() {
+        try {
+            return root.toFile().getCanonicalPath();
+        } catch (IOException e) {
+            throw failure("resolve", root, 0, e);
+        }
+    }
+
+    @Override
     public boolean createIfAbsent(String key, byte[] content) {
         return store(key, content, false);
     }

@@ -44,6 +44,11 @@ public interface ObjectStore extends AutoCloseable {
     /** The path or URI, without credentials or options, for messages. */
     String location();
 
+    /** The location by the name that all its names share, such as a directory's path without symbolic links. */
+    default String resolvedLocation() {
+        return location();
+    }
+
     /**
      * Creates an object atomically and durably, unless the key exists. The call is idempotent, so competing writers
      * must put something unique, such as their id, in the content. If it throws, the object may still be created.

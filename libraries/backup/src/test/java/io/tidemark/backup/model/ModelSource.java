@@ -205,12 +205,7 @@ public final class ModelSource implements BackupSource {
     @Override
     public void report(String location, Map<UUID, Long> restorableUntilMs) {
         requireReachable();
-        Map<UUID, Long> recorded = reports.computeIfAbsent(location, unused -> new HashMap<>());
-        restorableUntilMs.forEach((id, untilMs) -> {
-            if (untilMs > 0 || recorded.containsKey(id)) {
-                recorded.put(id, untilMs);
-            }
-        });
+        reports.computeIfAbsent(location, unused -> new HashMap<>()).putAll(restorableUntilMs);
     }
 
     @Override

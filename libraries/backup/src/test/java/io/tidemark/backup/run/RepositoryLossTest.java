@@ -16,6 +16,7 @@ import io.tidemark.backup.repository.Verification;
 import io.tidemark.backup.store.DirectoryStore;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A backup fails, and withdraws what it reported, when its location stops holding the repository. */
@@ -158,6 +160,24 @@ class RepositoryLossTest {
         source.backUp(store, observed(progress -> {}).withStartAgain(true));
         assertThat(created).containsExactly(store.location());
         assertThat(warnings).singleElement().asString().contains("not mounted");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"link, volume", "volume, link", "link, other-link"})
+    void anUnmountedDirectoryIsKnownByAnyOfItsPaths(String first, String second, @TempDir Path parent)
+            throws IOException {
+        Path volume = Files.createDirectory(parent.resolve("volume"));
+        Files.createSymbolicLink(parent.resolve("link"), volume);
+        Files.createSymbolicLink(parent.resolve("other-link"), volume);
+        orders.fill(1);
+        source.backUp(new DirectoryStore(parent.resolve(first)), ModelSource.QUICK);
+        Files.move(volume, parent.resolve("unmounted"));
+        Files.createDirectory(volume);
+
+        Stored.assertFails(
+                BackupException.Kind.NOT_A_REPOSITORY,
+                "--start-again",
+                () -> source.backUp(new DirectoryStore(parent.resolve(second)), ModelSource.QUICK));
     }
 
     @Test
