@@ -375,6 +375,20 @@ class RetractCommandsTest {
     }
 
     @Test
+    void aDeletedTopicsRetractionsAreListedOnceItIsBack() {
+        run(0, "topic create shelved --partitions 1");
+        try (Producer producer = Producer.create(cluster.clientConfig())) {
+            send(producer, "shelved", "bad");
+        }
+        run(0, "topic retract shelved --partition 0 --offsets 0 --reason x --yes");
+
+        run(0, "topic delete shelved");
+        assertThat(run(0, "topic retractions")).doesNotContain("shelved");
+        run(0, "topic undelete shelved");
+        assertThat(run(0, "topic retractions")).contains("shelved");
+    }
+
+    @Test
     void aBackupThatStoresNoRetractionsIsReportedEvenIfItIsTheFirst() {
         try (Admin admin = Admin.create(cluster.clientConfig());
                 Producer producer = Producer.create(cluster.clientConfig())) {

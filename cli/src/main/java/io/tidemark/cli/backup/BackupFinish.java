@@ -151,6 +151,10 @@ final class BackupFinish implements Callable<Integer> {
                                     ? "The restore of " + Names.brief(restoredNames(taken)) + " is finished."
                                     : "Nothing is left to change.");
         }
+        if (taken.stream().anyMatch(step -> step.action() == Action.DELETE || step.action() == Action.DELETE_COPY)) {
+            terminal.news("Deleted topics stay on disk for their delete.grace.ms; 'tidemark topic delete NAME --purge'"
+                    + " frees the space at once.");
+        }
         return finished ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
 

@@ -21,12 +21,14 @@ import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicListing;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -121,6 +123,10 @@ public final class TopicRetractions implements Callable<Integer> {
             List<Retraction> pruned =
                     prune && !rows.isEmpty() ? starts.prune(admin, retractions, rows, session.terminal()) : List.of();
             rows.removeAll(Set.copyOf(pruned));
+            Set<ByteString> deleted = admin.listDeletedTopics().stream()
+                    .map(TopicListing::getTopicId)
+                    .collect(Collectors.toSet());
+            rows.removeIf(row -> deleted.contains(row.getTopicId()));
             List<PlanWarning> lagging = LaggingCopies.of(admin, rows);
             print(
                     rows.stream().map(Row::of).toList(),

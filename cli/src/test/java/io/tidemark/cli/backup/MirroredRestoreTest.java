@@ -114,7 +114,7 @@ class MirroredRestoreTest {
         assertThat(run(west, 0, "topic list").out()).doesNotContain("sales.diverged");
         assertThat(run(east, 0, "topic list").out()).contains("sales.replaced-");
 
-        run(east, 0, finish + " --delete-discarded --yes");
+        assertThat(run(east, 0, finish + " --delete-discarded --yes").err()).contains("--purge");
 
         assertThat(run(east, 0, "topic list").out()).doesNotContain("sales.replaced-");
         assertThat(run(east, 0, "doctor sales").out()).doesNotContain("on hold");

@@ -154,7 +154,10 @@ final class TopicCheckup {
                 "keeps acks=all records through the loss of " + (minIsr - 1) + " disk(s)"
                         + (minRacks > 1 ? " or " + (minRacks - 1) + " rack(s)" : "") + writes
                         + "; a power failure of all brokers "
-                        + (isFlushed ? "loses none" : "can lose the newest, because of durability=replicated"),
+                        + (isFlushed
+                                ? "loses none"
+                                : "can lose the newest, because of durability=replicated, which is also the"
+                                        + " default until an upgrade has raised the feature level"),
                 "");
     }
 
