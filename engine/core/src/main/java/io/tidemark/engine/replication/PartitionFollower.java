@@ -38,6 +38,8 @@ final class PartitionFollower {
     private long leaderHighWatermark;
 
     private long leaderLogStart;
+    private long leaderLogEnd;
+    private final FetchPacing pacing;
     private final FollowerReads reads;
     private final OpenTransactionCheck openTransactions;
     private final LogVerification verification;
@@ -60,6 +62,7 @@ final class PartitionFollower {
         this.reads = new FollowerReads(config.brokerId(), log, assignment);
         this.openTransactions = new OpenTransactionCheck(config.brokerId(), log);
         this.verification = new LogVerification(log);
+        this.pacing = new FetchPacing(log);
     }
 
     int pendingFetches() {
@@ -133,7 +136,7 @@ final class PartitionFollower {
         if (log.isSettled()) {
             log.requestFlush(out);
             adoptLimits(out);
-            sendFetch(out);
+            pacing.onAppended(leaderLogEnd, () -> sendFetch(out));
         }
     }
 
@@ -166,12 +169,17 @@ final class PartitionFollower {
         onFlushed(log.flushedEndOffset() > sentFlushedOffset, out);
     }
 
-    /** Replaces the outstanding fetch to report the new flushed offset, if the leader counts only flushed records. */
+    /** Reports the new flushed offset, if the leader counts only flushed records. */
     void onFlushed(boolean moved, Effects out) {
         log.requestFlush(out);
-        if (moved && log.flushBeforeCount() && firstOpenFetch != NONE) {
+        if (pacing.fetchesAfterFsync(moved && firstOpenFetch != NONE)) {
             sendFetch(out);
         }
+    }
+
+    /** Whether it needs no tick before its next input. */
+    boolean isQuiet() {
+        return !pacing.isWaiting();
     }
 
     long retryAtMs() {
@@ -180,7 +188,7 @@ final class PartitionFollower {
 
     void onTick(long nowMs, Effects out) {
         reads.onTick(nowMs, out);
-        if (retryAtMs != NONE && nowMs >= retryAtMs && log.isSettled()) {
+        if ((pacing.fetchesOnTick(nowMs) || nowMs >= retryAtMs()) && log.isSettled()) {
             sendFetch(out);
         }
     }
@@ -420,6 +428,7 @@ final class PartitionFollower {
         failures = 0;
         leaderHighWatermark = reply.highWatermark();
         leaderLogStart = reply.logStartOffset();
+        leaderLogEnd = reply.logEndOffset();
         if (!reply.batches().hasRemaining()) {
             adoptLimits(out);
         }
@@ -438,6 +447,7 @@ final class PartitionFollower {
     }
 
     private void sendFetch(Effects out) {
+        pacing.onFetch();
         if (firstOpenFetch != NONE && openFetchOffset == log.logEndOffset()) {
             lastOpenFetch = numbering.next();
         } else {

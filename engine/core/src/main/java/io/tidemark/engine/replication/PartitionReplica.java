@@ -325,7 +325,7 @@ public final class PartitionReplica {
 
     /** Whether, until the next input, ticks serve only fetch deadlines, {@link #retryAtMs} and producer expiry. */
     public boolean isQuiet(long nowMs) {
-        return leader == null || leader.isQuiet(nowMs);
+        return leader == null ? follower == null || follower.isQuiet() : leader.isQuiet(nowMs);
     }
 
     /** When a failed fetch is retried; {@link Long#MAX_VALUE} if none is. Other deadlines tolerate a late tick. */

@@ -321,9 +321,18 @@ class PartitionFollowerTest {
     class OnFlushed {
         private final ReplicaFixture flushed = ReplicaFixture.flushedOver(ReplicaFixture.emptyLog());
 
-        private void appendTwo() {
+        private List<Effect> appendTwo(long leaderEndOffset) {
             flushed.assign(assigned().leader(2));
-            flushed.replyBatches(1, 1, 0, Batches.stored(0, 2, 1));
+            flushed.reply(new FetchReply(
+                    1, null, 1, 0, 0, leaderEndOffset, null, List.of(), Batches.stored(0, 2, 1), List.of(), 0));
+            return flushed.appended(2);
+        }
+
+        private void replaceFetchAfterASlowFsync() {
+            appendTwo(2);
+            assertThat(flushed.tick(1)).isEmpty();
+            assertThat(flushed.tick(500)).containsExactly(fetch(2, 0));
+            assertThat(flushed.flushed(2)).containsExactly(fetch(3, 2));
         }
 
         private Effect.SendFetch fetch(long id, long flushedOffset) {
@@ -331,27 +340,30 @@ class PartitionFollowerTest {
         }
 
         @Test
-        void notifiesTheLeaderByFetchingAgain() {
-            appendTwo();
-            assertThat(flushed.appended(2)).containsExactly(new Effect.FlushLog(2), fetch(2, 0));
+        void oneFetchReportsTheAppendAndItsFsync() {
+            assertThat(appendTwo(2)).containsExactly(new Effect.FlushLog(2));
 
-            assertThat(flushed.flushed(2)).containsExactly(fetch(3, 2));
+            assertThat(flushed.flushed(2)).containsExactly(fetch(2, 2));
+        }
+
+        @Test
+        void aFollowerThatIsBehindFetchesAtOnceAndDoesNotReplaceThatFetch() {
+            assertThat(appendTwo(9)).containsExactly(new Effect.FlushLog(2), fetch(2, 0));
+
+            assertThat(flushed.flushed(2)).isEmpty();
+            assertThat(flushed.replyBatches(2, 1, 0)).containsExactly(fetch(3, 2));
         }
 
         @Test
         void emptyReplyToTheReplacedFetchIsIgnored() {
-            appendTwo();
-            flushed.appended(2);
-            flushed.flushed(2);
+            replaceFetchAfterASlowFsync();
 
             assertThat(flushed.replyBatches(2, 1, 0)).isEmpty();
         }
 
         @Test
         void dataForTheReplacedFetchIsTaken() {
-            appendTwo();
-            flushed.appended(2);
-            flushed.flushed(2);
+            replaceFetchAfterASlowFsync();
             ByteBuffer batch = Batches.stored(2, 1, 1);
 
             assertThat(flushed.replyBatches(2, 1, 0, batch))
