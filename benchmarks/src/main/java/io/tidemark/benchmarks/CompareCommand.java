@@ -50,7 +50,7 @@ final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--suite",
             description =
-                    "quick (10 minutes; the default), clients (30), outages (20), builds (9), queues (10), tiering (30) or"
+                    "quick (10 minutes; the default), durable (45), clients (30), outages (20), builds (9), queues (10), tiering (30) or"
                             + " production (90). Other options override the suite's choices.")
     private Suite suite = Suite.QUICK;
 

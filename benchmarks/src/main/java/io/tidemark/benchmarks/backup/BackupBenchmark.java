@@ -155,7 +155,7 @@ public final class BackupBenchmark implements Callable<Integer> {
 
     private static TopicSpec createTopic(TidemarkSystem cluster, Case size, Path repository)
             throws InterruptedException {
-        TopicSpec topic = new TopicSpec(String.valueOf(repository.getFileName()), size.partitions(), false);
+        TopicSpec topic = new TopicSpec(String.valueOf(repository.getFileName()), size.partitions());
         cluster.createTopic(topic, TOPIC_LIMIT);
         return topic;
     }

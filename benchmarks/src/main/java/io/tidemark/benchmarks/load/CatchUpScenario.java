@@ -50,7 +50,7 @@ final class CatchUpScenario implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name, PARTITION_COUNT, false);
+        TopicSpec topic = new TopicSpec(name, PARTITION_COUNT);
         Outcome outcome = Outcome.empty();
         outcome.describe(PRELOAD, VALUE_BYTES);
         outcome.settings().put("mb", String.valueOf(times.catchUpMb()));

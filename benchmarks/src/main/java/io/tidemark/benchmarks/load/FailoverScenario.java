@@ -38,7 +38,7 @@ final class FailoverScenario implements Scenario {
     }
 
     private void awaitReplicasAndDelete(LogSystem system) throws InterruptedException {
-        system.createTopic(new TopicSpec(name(), 1, false), RunTimes.LIMIT);
+        system.createTopic(new TopicSpec(name(), 1), RunTimes.LIMIT);
         system.deleteTopic(name());
     }
 
@@ -49,7 +49,7 @@ final class FailoverScenario implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name(), 1, false);
+        TopicSpec topic = new TopicSpec(name(), 1);
         system.createTopic(topic, RunTimes.LIMIT);
         try (LoadProducer producer = system.producer(AT_ONCE)) {
             ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).shared());

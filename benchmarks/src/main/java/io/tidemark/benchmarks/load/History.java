@@ -43,7 +43,6 @@ final class History {
         topic = new TopicSpec(
                 name,
                 1,
-                false,
                 Map.of(
                         "remote.storage.enable", "true",
                         "segment.bytes", String.valueOf(segmentBytes),
@@ -90,7 +89,7 @@ final class History {
 
     /** Throws unless a topic has all the offsets, and the right records at evenly spread places that include both ends. */
     void check(KafkaClients clients, String name) throws InterruptedException {
-        clients.requireCount(new TopicSpec(name, 1, false), count);
+        clients.requireCount(new TopicSpec(name, 1), count);
         for (long i = 0; i < SAMPLES; i++) {
             long from = i * (count - SAMPLE_RECORDS) / (SAMPLES - 1);
             try (Reader reader = new Reader(clients, name, from)) {

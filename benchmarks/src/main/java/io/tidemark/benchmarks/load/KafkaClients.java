@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -86,17 +85,6 @@ final class KafkaClients implements AutoCloseable {
 
     void configureGroup(String group, Map<String, String> configs) throws InterruptedException {
         configure(new ConfigResource(ConfigResource.Type.GROUP, group), configs);
-    }
-
-    /** Sets a topic's config, and waits until it is described. */
-    void configureTopic(TopicSpec topic, String name, String value) throws InterruptedException {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
-        configure(resource, Map.of(name, value));
-        Waiting.until(name + " of " + topic.name(), RunTimes.LIMIT, () -> {
-            Config described =
-                    get(admin.describeConfigs(List.of(resource)).all()).get(resource);
-            return value.equals(Objects.requireNonNull(described).get(name).value());
-        });
     }
 
     Map<TopicPartition, OffsetAndMetadata> endOffsets(TopicSpec topic) throws InterruptedException {

@@ -32,7 +32,7 @@ final class LatencyScenario implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name, PARTITION_COUNT, false);
+        TopicSpec topic = new TopicSpec(name, PARTITION_COUNT);
         system.createTopic(topic, RunTimes.LIMIT);
         try (LoadProducer producer = system.producer(AT_ONCE)) {
             ClosedLoop.writeToEachPartition(producer, topic, new Values(VALUE_BYTES).due(System.nanoTime()));

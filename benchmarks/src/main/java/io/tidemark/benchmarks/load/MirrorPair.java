@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 /** A one-node source, a one-node target and whatever mirrors {@link #TOPIC} between them. One thread. */
 public interface MirrorPair extends AutoCloseable {
     /** The mirrored topic, under the same name on both sides. */
-    TopicSpec TOPIC = new TopicSpec("load", 6, false);
+    TopicSpec TOPIC = new TopicSpec("load", 6);
 
     /** Starts all processes, and returns when the target has the topic. */
     void start() throws IOException, InterruptedException;

@@ -17,17 +17,23 @@ import java.util.stream.Stream;
  *
  * @param consumers how many consumers each read the whole topic during the writes. The producers wait for the slowest of them, so
  *     that no system gains write throughput by starving its consumers.
+ * @param isSpread whether each record goes to the next partition, as keys make it; otherwise the client fills a batch at a time
  */
-record MultiClientScenario(String name, int producers, int consumers, int partitions, ProducerSettings settings)
+record MultiClientScenario(
+        String name, int producers, int consumers, int partitions, ProducerSettings settings, boolean isSpread)
         implements Scenario {
     private static final int VALUE_BYTES = 1024;
     private static final int LAG_CHECK_RECORDS = 256;
     private static final long LAG_PAUSE_NANOS = 1_000_000;
     private static final Duration POLL = Duration.ofMillis(100);
 
+    MultiClientScenario(String name, int producers, int consumers, int partitions, ProducerSettings settings) {
+        this(name, producers, consumers, partitions, settings, false);
+    }
+
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name, partitions, false);
+        TopicSpec topic = new TopicSpec(name, partitions);
         system.createTopic(topic, RunTimes.LIMIT);
         try {
             Outcome outcome = new Clients(system, topic).run(times);
@@ -126,7 +132,8 @@ record MultiClientScenario(String name, int producers, int consumers, int partit
                         awaitConsumers();
                     }
                     byte[] value = VALUES.get((int) (index % VALUES.size()));
-                    producer.send(name, LoadProducer.ANY_PARTITION, value, count);
+                    producer.send(
+                            name, isSpread ? (int) (index % partitions) : LoadProducer.ANY_PARTITION, value, count);
                 }
                 producer.flush();
             } finally {

@@ -43,7 +43,7 @@ record QueueFailoverScenario(boolean killsCoordinator) implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name(), 1, false);
+        TopicSpec topic = new TopicSpec(name(), 1);
         system.createTopic(topic, RunTimes.LIMIT);
         try (KafkaClients clients = new KafkaClients(system)) {
             TopicDescription described = clients.describe(topic);

@@ -54,7 +54,7 @@ record QueueScenario(int consumers) implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name(), PARTITIONS, false);
+        TopicSpec topic = new TopicSpec(name(), PARTITIONS);
         system.createTopic(topic, RunTimes.LIMIT);
         try (KafkaClients clients = new KafkaClients(system);
                 LoadProducer producer = system.producer(ProducerSettings.KAFKA_DEFAULT.withRoomFor(PARTITIONS));

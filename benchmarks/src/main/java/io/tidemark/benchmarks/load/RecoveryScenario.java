@@ -35,11 +35,11 @@ record RecoveryScenario(int partitions) implements Scenario {
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         try (LogSystem node = system.singleNode()) {
             node.start();
-            fill(node, new TopicSpec("first", 1, false));
+            fill(node, new TopicSpec("first", 1));
             long emptyKib = allocatedKib(node.directory());
             List<TopicSpec> topics = new ArrayList<>();
             for (int first = 0; first < partitions; first += PER_TOPIC) {
-                TopicSpec topic = new TopicSpec("from-" + first, Math.min(PER_TOPIC, partitions - first), false);
+                TopicSpec topic = new TopicSpec("from-" + first, Math.min(PER_TOPIC, partitions - first));
                 fill(node, topic);
                 topics.add(topic);
             }

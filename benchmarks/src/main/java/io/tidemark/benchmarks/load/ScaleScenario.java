@@ -55,7 +55,7 @@ record ScaleScenario(int partitions) implements Scenario {
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         try (LogSystem cluster = system.sibling(HEAP)) {
             cluster.start();
-            TopicSpec first = new TopicSpec("first", TopicSpec.REPLICATION_FACTOR, false);
+            TopicSpec first = new TopicSpec("first", TopicSpec.REPLICATION_FACTOR);
             cluster.createTopic(first, LIMIT);
             try (KafkaClients clients = new KafkaClients(cluster)) {
                 writeToAll(cluster, List.of(first), 0);
@@ -80,7 +80,7 @@ record ScaleScenario(int partitions) implements Scenario {
 
     private List<TopicSpec> topics() {
         return IntStream.iterate(0, first -> first < partitions, first -> first + PER_TOPIC)
-                .mapToObj(first -> new TopicSpec("from-" + first, Math.min(PER_TOPIC, partitions - first), false))
+                .mapToObj(first -> new TopicSpec("from-" + first, Math.min(PER_TOPIC, partitions - first)))
                 .toList();
     }
 

@@ -69,6 +69,7 @@ public final class Scenarios {
         return List.of(
                 new MultiClientScenario("throughput-1k", 1, 0, 6, ProducerSettings.KAFKA_DEFAULT),
                 weighted(new MultiClientScenario("tuned-1k", 1, 0, 6, tuned)),
+                new MultiClientScenario("spread-48", 1, 0, 48, ProducerSettings.KAFKA_DEFAULT, true),
                 new SteadyScenario(),
                 weighted(new MultiClientScenario("fan-out", 1, 5, 6, tuned)),
                 new LatencyScenario("latency-10k", 10_000, false),
@@ -76,6 +77,9 @@ public final class Scenarios {
                 new CatchUpScenario("catch-up-warm", false),
                 new TransactionScenario(false),
                 new Retimed(new TransactionScenario(true), Scenario.Timing.shortTurns(180), Duration.ofSeconds(4)),
+                new RoundTripScenario(false),
+                new RoundTripScenario(true),
+                new CreationScenario(),
                 new IdleScenario());
     }
 
@@ -101,9 +105,8 @@ public final class Scenarios {
                 new ScaleScenario(30_000),
                 new FailoverScenario(true),
                 new CatchUpScenario("catch-up-cold", true),
-                // These leave a large topic, which loads the cluster during any later scenario.
-                new SmallProducersScenario(false),
-                new SmallProducersScenario(true),
+                // This leaves a large topic, which loads the cluster during any later scenario.
+                new SmallProducersScenario(),
                 new FailoverScenario(false));
     }
 

@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  * Fifty producers each send one small lz4 batch at a time, to the partitions in turn, while three consumer groups read the tail.
  * The producers wait for a group that trails, so that no system gains by starving its consumers.
  */
-record SmallProducersScenario(boolean isFlushed) implements Scenario {
+record SmallProducersScenario() implements Scenario {
     private static final int PRODUCERS = 50;
     private static final int PARTITIONS = 300;
     private static final int GROUPS = 3;
@@ -29,7 +29,7 @@ record SmallProducersScenario(boolean isFlushed) implements Scenario {
     /** Tidemark writes a log's first 1,024 batches in another way than those of a partition that has been in use. */
     private static final int EARLIER_BATCHES = 1_025;
     /** All turns share it, because those batches take minutes to write. */
-    private static final TopicSpec TOPIC = new TopicSpec("small-producers", PARTITIONS, false);
+    private static final TopicSpec TOPIC = new TopicSpec("small-producers", PARTITIONS);
     /** A flush sends each batch before it has lingered. */
     private static final ProducerSettings SMALL = new ProducerSettings(16_384, 1_000, "lz4", false, 1 << 20);
 
@@ -38,7 +38,7 @@ record SmallProducersScenario(boolean isFlushed) implements Scenario {
 
     @Override
     public String name() {
-        return isFlushed ? "small-producers-flushed" : "small-producers";
+        return "small-producers";
     }
 
     @Override
@@ -56,10 +56,8 @@ record SmallProducersScenario(boolean isFlushed) implements Scenario {
         try (KafkaClients clients = new KafkaClients(system)) {
             if (!KafkaClients.get(clients.admin().listTopics().names()).contains(TOPIC.name())) {
                 system.createTopic(TOPIC, RunTimes.LIMIT);
-                writeEarlierBatches(system);
+                writeEarlierBatches(system, system.name().startsWith("tidemark") ? EARLIER_BATCHES : 1);
             }
-            // Tidemark takes 1 as durability=flushed.
-            clients.configureTopic(TOPIC, "flush.messages", String.valueOf(isFlushed ? 1 : Long.MAX_VALUE));
             Outcome outcome = new Load(system, clients).run(times);
             outcome.describe(SMALL, VALUE_BYTES);
             outcome.note("compression.type", SMALL.compression());
@@ -67,15 +65,14 @@ record SmallProducersScenario(boolean isFlushed) implements Scenario {
             outcome.note("producers", PRODUCERS);
             outcome.note("partitions", PARTITIONS);
             outcome.note("groups", GROUPS + " of " + MEMBERS);
-            outcome.note("flushed", isFlushed);
             return outcome;
         }
     }
 
-    private static void writeEarlierBatches(LogSystem system) {
+    private static void writeEarlierBatches(LogSystem system, int batches) {
         NumberedValues values = new NumberedValues(VALUE_BYTES);
         try (LoadProducer producer = system.producer(SMALL.withRoomFor(PARTITIONS))) {
-            for (int batch = 0; batch < EARLIER_BATCHES; batch++) {
+            for (int batch = 0; batch < batches; batch++) {
                 values.write(producer, TOPIC, 0, PARTITIONS);
             }
         }

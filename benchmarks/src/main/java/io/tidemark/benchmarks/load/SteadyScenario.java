@@ -35,7 +35,7 @@ final class SteadyScenario implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name(), PARTITIONS, false);
+        TopicSpec topic = new TopicSpec(name(), PARTITIONS);
         system.createTopic(topic, RunTimes.LIMIT);
         try (KafkaClients clients = new KafkaClients(system)) {
             Outcome outcome = write(system, clients, topic, times).outcome(VALUE_BYTES);

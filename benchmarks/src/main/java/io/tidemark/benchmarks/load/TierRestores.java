@@ -37,7 +37,7 @@ final class TierRestores {
             List<Path> lost = prefixes(source.store());
             try (LogSystem target = source.sibling(HEAP)) {
                 target.start();
-                target.createTopic(new TopicSpec("first", 1, false), RunTimes.LIMIT);
+                target.createTopic(new TopicSpec("first", 1), RunTimes.LIMIT);
                 TimeUnit.NANOSECONDS.sleep(silentNanos - System.nanoTime());
                 restoreTwice(target, repository, lost, history, outcome);
                 RecoveryScenario.kill(target);

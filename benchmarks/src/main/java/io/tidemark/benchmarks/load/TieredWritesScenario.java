@@ -81,7 +81,6 @@ final class TieredWritesScenario implements Scenario {
         return new TopicSpec(
                 name() + (isTiered ? "" : "-untiered"),
                 SteadyScenario.PARTITIONS,
-                false,
                 Map.of(
                         "segment.bytes",
                         String.valueOf(SEGMENT_BYTES),

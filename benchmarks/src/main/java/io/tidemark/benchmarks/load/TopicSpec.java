@@ -11,10 +11,9 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param name topic name
  * @param partitionCount number of partitions
- * @param isFlushed whether an acknowledged record must be on disk, not only in three page caches
  * @param configs further topic configs, which both systems know
  */
-public record TopicSpec(String name, int partitionCount, boolean isFlushed, Map<String, String> configs) {
+public record TopicSpec(String name, int partitionCount, Map<String, String> configs) {
     /** Replicas of each partition. */
     public static final short REPLICATION_FACTOR = 3;
 
@@ -25,8 +24,8 @@ public record TopicSpec(String name, int partitionCount, boolean isFlushed, Map<
     public static final int MAX_BATCH_BYTES = 2 << 20;
 
     /** Without further configs. */
-    public TopicSpec(String name, int partitionCount, boolean isFlushed) {
-        this(name, partitionCount, isFlushed, Map.of());
+    public TopicSpec(String name, int partitionCount) {
+        this(name, partitionCount, Map.of());
     }
 
     List<TopicPartition> partitions() {

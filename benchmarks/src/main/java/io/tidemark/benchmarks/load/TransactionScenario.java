@@ -36,7 +36,7 @@ record TransactionScenario(boolean isTuned) implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
-        TopicSpec topic = new TopicSpec(name(), PARTITIONS, false);
+        TopicSpec topic = new TopicSpec(name(), PARTITIONS);
         system.createTopic(topic, RunTimes.LIMIT);
         NumberedValues values = new NumberedValues(VALUE_BYTES);
         try (KafkaClients clients = new KafkaClients(system);

@@ -37,7 +37,7 @@ public final class Visit {
         Scenario.Outcome outcome = Scenario.Outcome.empty();
         long startNanos = System.nanoTime();
         system.start();
-        system.createTopic(new TopicSpec("first", 1, false), RunTimes.LIMIT);
+        system.createTopic(new TopicSpec("first", 1), RunTimes.LIMIT);
         outcome.metrics().put("firstTopicMs", (System.nanoTime() - startNanos) / 1e6);
         report(COLD_START, outcome);
         Scenario.Outcome idle = Scenario.Outcome.empty();

@@ -113,9 +113,6 @@ final class KafkaSystem implements LogSystem {
         Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", machines.size() == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
-        if (topic.isFlushed()) {
-            configs.put("flush.messages", "1");
-        }
         NewTopic wanted = placed(topic).configs(configs);
         Waiting.until("topic " + topic.name(), limit, () -> {
             processes.requireAlive();
@@ -319,6 +316,10 @@ final class KafkaSystem implements LogSystem {
         values.put("auto.create.topics.enable", "false");
         values.putAll(encryption.kafkaBroker(nodeId));
         values.putAll(tiering);
+        if (name.endsWith("-flushed")) {
+            // The default of flush.messages, so it covers the offsets and transaction topics too.
+            values.put("log.flush.interval.messages", "1");
+        }
         values.putAll(options.setup().kafka().settings());
         StringBuilder text = new StringBuilder();
         values.forEach(

@@ -152,7 +152,7 @@ public final class TidemarkSystem implements LogSystem {
         Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", machines.size() == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
-        configs.put("durability", topic.isFlushed() ? "flushed" : "replicated");
+        configs.put("durability", name.endsWith("-replicated") ? "replicated" : "flushed");
         Waiting.until("topic " + topic.name(), limit, () -> {
             processes.requireAlive();
             return isCreated(topic, configs);

@@ -5,29 +5,42 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The main results of the queue, tiering and production suites, under Kafka's clients. */
+/** The main results of the durable, queue, tiering and production suites, under Kafka's clients. */
 final class MainTable {
     private static final String KAFKA = "kafka";
+    private static final String KAFKA_FLUSHED = "kafka-flushed";
     private static final String NONE = Table.NONE;
-    private static final List<String> HEADER =
-            List.of("scenario", "metric", "Tidemark", "Kafka", "ratio", "disk MB/s", "steal %");
+    private static final List<String> HEADER = List.of(
+            "scenario",
+            "metric",
+            "Tidemark",
+            "Kafka",
+            "ratio",
+            "disk MB/s",
+            "steal %",
+            "Kafka with fsync",
+            "ratio to that");
     private static final String LEGEND =
-            "Values are medians, and ratios are within pairs. Disk writes and steal are those of the"
+            "Tidemark fsyncs each record before it acknowledges it. Kafka does so only in the last two columns, with"
+                    + " flush.messages=1. Values are medians, and ratios are within pairs. Disk writes and steal are those of the"
                     + " whole machine, in Tidemark's turns / in Kafka's.";
 
     private static final int FEW_PARTITIONS = 3_000;
     private static final int MANY_PARTITIONS = 30_000;
 
     private static final List<Shown> SHOWN = List.of(
-            new Shown("queue-.*|small-producers.*", "recordsPerSecond"),
+            new Shown("queue-.*|small-producers", "recordsPerSecond"),
             new Shown("failover-queue-.*", "resumeMs|longestDeliveryGapMs"),
             new Shown("tier-writes", "mbPerSecond|untieredMbPerSecond|uploadedPercent|tieredToUntiered"),
             new Shown(
                     "tier-.*",
                     "cold(FirstRecordMs|MbPerSecond|PacedMbPerSecond)|hotP99(Micros|ColdToAlone|PacedToAlone)"),
             new Shown("tier-.*", "newReplica(Mib|NetworkMib|Ms)|fromTierRestoreMs|plainRestoreMs|fromTierToPlain"),
-            new Shown("steady-1k", "mbPerSecond|nodeCpuSecondsPerGb"),
-            new Shown("transactions-tuned", "transactionsPerSecond"),
+            new Shown("(steady|throughput|tuned)-1k|spread-48", "mbPerSecond|nodeCpuSecondsPerGb"),
+            new Shown("small-producers", "nodeCpuSecondsPerGb"),
+            new Shown("synchronous-sends|offset-commits", "requestsPerSecond|nodeCpuMicrosPerRequest"),
+            new Shown("create-500", "createAndWriteMs"),
+            new Shown("transactions-tuned", "transactionsPerSecond|nodeCpuMicrosPerTransaction"),
             new Shown("jmh-.*", ".*Micros"),
             new Shown("scale-10000", "createAndWriteMs|rejoinMs|diskPerReplicaKib"),
             new Shown("scale-(10|10000)", "idleCpuPercent"),
@@ -47,6 +60,9 @@ final class MainTable {
         MainTable table = new MainTable(comparison);
         List<List<String>> rows = new ArrayList<>();
         for (String scenario : comparison.scenarios()) {
+            if (comparison.of(scenario).stream().noneMatch(run -> run.system().equals(Comparison.OWN_KAFKA))) {
+                continue;
+            }
             SHOWN.stream()
                     .filter(shown -> scenario.matches(shown.scenario()))
                     .forEach(shown -> comparison.metrics(scenario).stream()
@@ -59,17 +75,24 @@ final class MainTable {
 
     private List<String> row(String scenario, String metric) {
         Optional<Double> own = median(Comparison.OWN_KAFKA, scenario, metric);
-        Optional<MedianInterval> ratio =
-                comparison.row(scenario, metric, Comparison.OWN_KAFKA, KAFKA).map(Comparison.Row::ratio);
-        boolean isRate = metric.matches("(mb|records|transactions|coldMb)PerSecond|createAndWriteMs");
+        boolean isRate = metric.matches("(mb|records|requests|transactions|coldMb)PerSecond|createAndWriteMs");
         return List.of(
                 scenario,
                 metric,
                 text(own),
                 text(median(KAFKA, scenario, metric)),
-                ratio.map(Numbers::ratio).orElse(NONE),
+                ratio(scenario, metric, KAFKA),
                 isRate ? both(scenario, "diskMbPerSecond") : "",
-                isRate ? both(scenario, "stealPercent") : "");
+                isRate ? both(scenario, "stealPercent") : "",
+                text(median(KAFKA_FLUSHED, scenario, metric)),
+                ratio(scenario, metric, KAFKA_FLUSHED));
+    }
+
+    private String ratio(String scenario, String metric, String peer) {
+        return comparison
+                .row(scenario, metric, Comparison.OWN_KAFKA, peer)
+                .map(row -> Numbers.ratio(row.ratio()))
+                .orElse(NONE);
     }
 
     /** Tidemark's cost per partition with many partitions, relative to that with few. */
@@ -95,7 +118,9 @@ final class MainTable {
                         NONE,
                         text(ratio) + " per partition",
                         "",
-                        ""));
+                        "",
+                        NONE,
+                        NONE));
             }
         }
         return rows;

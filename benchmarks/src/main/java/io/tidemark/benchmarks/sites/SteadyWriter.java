@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Writes 100 records a second to the partitions of a new topic in turn, and times each from when it was due. Thread-safe. */
 final class SteadyWriter implements AutoCloseable {
-    private static final TopicSpec TOPIC = new TopicSpec("steady", 6, false);
+    private static final TopicSpec TOPIC = new TopicSpec("steady", 6);
     private static final int PER_SECOND = 100;
     private static final byte[] VALUE = new byte[1024];
 

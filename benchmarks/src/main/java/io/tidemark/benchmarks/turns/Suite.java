@@ -7,6 +7,8 @@ import java.util.Map;
 public enum Suite {
     /** The loads that tuning most often changes. */
     QUICK(10, 90, 2),
+    /** Tidemark with its defaults against Kafka with its own, and against a Kafka that fsyncs too. */
+    DURABLE(45, 60, 3),
     /** Failovers, also against Kafka with its lowest timeouts, and the recovery of a killed node. */
     OUTAGES(20, 100, 3),
     /** Kafka, and Tidemark under both kinds of client, on the loads where clusters spend their time. */
@@ -47,6 +49,7 @@ public enum Suite {
     private String systems() {
         return switch (this) {
             case QUICK -> "kafka,tidemark";
+            case DURABLE -> "kafka,tidemark-kafka,kafka-flushed";
             case OUTAGES -> "kafka,tidemark,kafka-tuned";
             case CLIENTS -> "tidemark,kafka,tidemark-kafka";
             case QUEUES, TIERING, PRODUCTION -> "tidemark-kafka,kafka";
@@ -57,13 +60,15 @@ public enum Suite {
     private String scenarios() {
         return switch (this) {
             case QUICK -> "throughput-1k,tuned-1k,latency-10k,end-to-end,catch-up-warm";
+            case DURABLE ->
+                "throughput-1k,tuned-1k,spread-48,transactions-tuned,synchronous-sends,offset-commits,create-500,small-producers";
             case OUTAGES -> "recovery-1000,failover-frozen,failover";
             case CLIENTS -> BUILDS.scenarios() + ",throughput-1k,transactions,idle,catch-up-cold";
             case QUEUES -> "queue-1,queue-16,failover-queue-leader,failover-queue-coordinator";
             case TIERING -> "tier-writes,tier-recovery";
             case PRODUCTION ->
                 "steady-1k,transactions-tuned,jmh-append,jmh-fetch,scale-10,scale-3000,scale-10000,"
-                        + "scale-30000,small-producers,small-producers-flushed";
+                        + "scale-30000,small-producers";
             case BUILDS -> "tuned-1k,fan-out,catch-up-warm";
         };
     }

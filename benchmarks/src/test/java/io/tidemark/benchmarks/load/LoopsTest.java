@@ -53,7 +53,7 @@ class LoopsTest {
 
     @Test
     void aClosedLoopGoesRoundThePartitionsOrLeavesThemToTheClient() {
-        TopicSpec topic = new TopicSpec("t", 3, false);
+        TopicSpec topic = new TopicSpec("t", 3);
         AtomicInteger left = new AtomicInteger(4);
         ClosedLoop round = new ClosedLoop(producer, topic, new byte[8], true);
         round.run(() -> left.getAndDecrement() > 0);

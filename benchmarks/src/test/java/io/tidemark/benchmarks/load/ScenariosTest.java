@@ -10,6 +10,6 @@ class ScenariosTest {
     void onlyTheFailoverRunsBesideTheTopicOfTheSmallProducers() {
         assertThat(Scenarios.named(Scenarios.names()))
                 .extracting(Scenario::name)
-                .endsWith("small-producers", "small-producers-flushed", "failover");
+                .endsWith("small-producers", "failover");
     }
 }

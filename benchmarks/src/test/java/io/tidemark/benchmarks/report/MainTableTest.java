@@ -15,15 +15,17 @@ class MainTableTest {
                     "queue-1",
                     Map.of("recordsPerSecond", 110.0, "diskMbPerSecond", 2.0, "stealPercent", 1.0)),
             run("kafka", "queue-1", Map.of("recordsPerSecond", 100.0, "diskMbPerSecond", 3.0, "stealPercent", 0.0)),
+            run("kafka-flushed", "queue-1", Map.of("recordsPerSecond", 55.0)),
             run("tidemark-kafka", "queue-16", Map.of("recordsPerSecond", 500.0)),
             run("tidemark-kafka", "tier-recovery", Map.of("fromTierToPlain", 0.1)),
             run("tidemark-kafka", "scale-3000", Map.of("rejoinMs", 100.0, "heapPerReplicaKib", 10.0)),
             run("tidemark-kafka", "scale-30000", Map.of("rejoinMs", 2_000.0, "heapPerReplicaKib", 12.0))));
 
     @Test
-    void aRateHasDiskAndStealBesideIt() {
+    void aRateHasDiskStealAndTheKafkaThatFsyncsBesideIt() {
         assertThat(MarkdownPage.clientTables(comparison))
-                .contains("| queue-1 | recordsPerSecond | 110 | 100 | 1.10 (one pair) | 2.00 / 3.00 | 1.00 / 0.00 |");
+                .contains(
+                        "| queue-1 | recordsPerSecond | 110 | 100 | 1.10 (one pair) | 2.00 / 3.00 | 1.00 / 0.00 | 55.0 | 2.00 (one pair) |");
     }
 
     @Test

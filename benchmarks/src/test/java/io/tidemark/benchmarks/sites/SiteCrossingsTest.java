@@ -81,7 +81,7 @@ class SiteCrossingsTest {
         opened.push(cluster);
         cluster.start();
         for (String topic : CopyingApplication.TOPICS) {
-            cluster.system().createTopic(new TopicSpec(topic, CopyingApplication.PARTITIONS, false), RunTimes.LIMIT);
+            cluster.system().createTopic(new TopicSpec(topic, CopyingApplication.PARTITIONS), RunTimes.LIMIT);
         }
         application = new CopyingApplication(cluster.system().kafkaClientConfig());
         opened.push(application);
@@ -319,7 +319,7 @@ class SiteCrossingsTest {
     }
 
     private void returnFarBehind() throws IOException, InterruptedException {
-        cluster.system().createTopic(new TopicSpec("bulk", 1, false), RunTimes.LIMIT);
+        cluster.system().createTopic(new TopicSpec("bulk", 1), RunTimes.LIMIT);
         killAndContinue(EAST, WEST);
         byte[] value = new byte[100_000];
         try (LoadProducer producer = cluster.system().withOwnClients().producer(new ProducerSettings(1 << 20, 5))) {
@@ -345,7 +345,7 @@ class SiteCrossingsTest {
     }
 
     private void lowerTheMinimum() throws IOException, InterruptedException {
-        cluster.system().createTopic(new TopicSpec("refused", 1, false), RunTimes.LIMIT);
+        cluster.system().createTopic(new TopicSpec("refused", 1), RunTimes.LIMIT);
         set(EAST, "min.insync.racks", "2");
         kill(WEST);
         await("east as the only leader", () -> cluster.leadsAlone(EAST));
@@ -364,7 +364,7 @@ class SiteCrossingsTest {
 
     /** A producer with {@code acks=1} does not wait for the link, so the other site falls behind. */
     private void outrunTheLink() throws IOException, InterruptedException {
-        cluster.system().createTopic(new TopicSpec("flood", 1, false), RunTimes.LIMIT);
+        cluster.system().createTopic(new TopicSpec("flood", 1), RunTimes.LIMIT);
         network.limit(EAST, WEST, 500_000);
         Map<String, Object> config = new HashMap<>(cluster.system().kafkaClientConfig());
         config.put("acks", "1");
