@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints records for a member of a group, which must know what the output has taken. A pipe gets one record at a time, because a reader
- * that stops early discards what it has read ahead. That record counts as printed once it has left the pipe.
+ * Prints records for a member of a group, which must know what the output has taken. A reader of a pipe that stops early discards
+ * what it has read ahead. So the last record of a part enters the pipe alone, and the part counts as printed once that has been read.
  */
 final class RecordPrinter {
     private final Terminal terminal;
@@ -39,13 +39,20 @@ final class RecordPrinter {
                 terminal.pipe().<Pipe>map(pipe -> pipe::awaitRead).orElse(null));
     }
 
-    /** The first of these records, as many as one {@link #print} may take. */
-    <T> List<T> nextPart(List<T> records) {
-        return pipe == null ? records : records.subList(0, 1);
+    /** The first of these records, as many as one {@link #print} should take: all, or for a pipe at most {@code pipeMax}. */
+    <T> List<T> nextPart(List<T> records, int pipeMax) {
+        return pipe == null ? records : records.subList(0, Math.min(pipeMax, records.size()));
     }
 
     /** Returns whether the output has taken the records. */
     boolean print(List<ConsumerRecord> records) throws IOException {
+        int last = records.size() - 1;
+        return pipe == null || last == 0
+                ? write(records)
+                : write(records.subList(0, last)) && write(records.subList(last, last + 1));
+    }
+
+    private boolean write(List<ConsumerRecord> records) throws IOException {
         for (ConsumerRecord record : records) {
             writer.write(record);
         }

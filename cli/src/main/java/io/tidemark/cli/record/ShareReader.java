@@ -73,7 +73,7 @@ final class ShareReader {
         long dueNanos = System.nanoTime() + RENEW_NANOS;
         try {
             while (done < end && !isStopped.getAsBoolean()) {
-                List<ShareRecord> part = output.nextPart(records.subList(done, end));
+                List<ShareRecord> part = output.nextPart(records.subList(done, end), 1);
                 Future<Boolean> printing = printer.submit(() ->
                         output.print(part.stream().map(ShareRecord::record).toList()));
                 Boolean isPrinted = await(printing, dueNanos);

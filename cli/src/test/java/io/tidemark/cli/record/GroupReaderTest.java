@@ -20,8 +20,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,15 +72,38 @@ class GroupReaderTest {
         }
     }
 
+    @Test
+    void aQuickReaderGetsRunsOfRecordsAndNoneThatItHasOnlyReadAheadIsCommitted() throws IOException {
+        int wanted = GroupReader.SINGLE_RECORDS + 2_000;
+        write(
+                "runs",
+                IntStream.range(0, wanted + 1_000).mapToObj("%07d"::formatted).toList());
+        AtomicInteger reads = new AtomicInteger();
+        AtomicBoolean hasEnded = new AtomicBoolean();
+
+        consume("runs", wanted + 1_000, () -> {
+            reads.incrementAndGet();
+            return hasEnded.getAndSet(pipe.size() >= 8 * wanted) ? Outcome.UNREAD : Outcome.READ;
+        });
+
+        assertThat(reads).hasValueBetween(GroupReader.SINGLE_RECORDS, GroupReader.SINGLE_RECORDS + 200);
+        assertThat(Integer.parseInt(consume("runs", 1, () -> Outcome.READ).strip()))
+                .isBetween(GroupReader.SINGLE_RECORDS + 1, wanted);
+    }
+
     private static void write(String topic) {
+        write(topic, List.of("a", "b", "c", "d", "e"));
+    }
+
+    private static void write(String topic, List<String> values) {
         try (Admin admin = Admin.create(CLUSTER.clientConfig())) {
             admin.createTopic(topic, 1, 1, Map.of());
         }
         try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
-            for (String value : List.of("a", "b", "c", "d", "e")) {
-                producer.send(ProducerRecord.of(topic, null, value.getBytes(StandardCharsets.UTF_8)))
-                        .join();
-            }
+            values.stream()
+                    .map(value -> producer.send(ProducerRecord.of(topic, null, value.getBytes(StandardCharsets.UTF_8))))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
     }
 
