@@ -116,6 +116,7 @@ final class OffsetLookup {
         Map<TopicPartition, Long> found = new LinkedHashMap<>();
         long startMs = MonotonicClock.nowMs();
         while (true) {
+            ClusterView known = metadata.view();
             cancel(open, attempt -> !isCurrent(attempt, missing));
             Map<TopicPartition, Wanted> unasked = new LinkedHashMap<>(missing);
             open.forEach(attempt -> attempt.partitions().forEach(unasked::remove));
@@ -127,7 +128,11 @@ final class OffsetLookup {
             if (missing.isEmpty() || MonotonicClock.nowMs() >= deadlineMs) {
                 return found;
             }
-            PAUSE.backOff(PAUSE_MS, startMs, deadlineMs);
+            if (missing.keySet().stream().allMatch(partition -> known.leader(partition) == null)) {
+                metadata.awaitChange(known, Math.min(PAUSE_MS, deadlineMs - MonotonicClock.nowMs()));
+            } else {
+                PAUSE.backOff(PAUSE_MS, startMs, deadlineMs);
+            }
         }
     }
 

@@ -122,6 +122,16 @@ public final class ClusterMetadata implements AutoCloseable {
         listeners.add(listener);
     }
 
+    /** Waits until the view is no longer {@code known}, for at most the given time. */
+    public void awaitChange(ClusterView known, long timeoutMs) {
+        synchronized (lock) {
+            long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
+            while (view == known && MonotonicClock.nowMs() < deadlineMs) {
+                waitMs(deadlineMs - MonotonicClock.nowMs());
+            }
+        }
+    }
+
     /** Applies a leader hint from a response. */
     public void onHint(TopicPartition partition, LeaderHint hint) {
         change(() -> view = view.with(partition, hint));
@@ -322,7 +332,7 @@ public final class ClusterMetadata implements AutoCloseable {
         return taken;
     }
 
-    @SuppressWarnings("WaitNotInLoop") // Both callers loop over their condition.
+    @SuppressWarnings("WaitNotInLoop") // The callers loop over their condition.
     private void waitMs(long durationMs) {
         try {
             lock.wait(Math.max(1, durationMs));
