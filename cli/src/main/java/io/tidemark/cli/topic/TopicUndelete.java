@@ -52,7 +52,8 @@ final class TopicUndelete implements Callable<Integer> {
             TopicListing deleted = choice.among(
                     admin.listDeletedTopics().stream(),
                     name,
-                    "there is no deleted topic " + name + "; after its delete.grace.ms, only a backup has it");
+                    "there is no deleted topic " + name
+                            + "; once it is purged, as after its delete.grace.ms, only a backup has it");
             String id = TopicChoice.idOf(deleted);
             boolean isDisplaced = newName.isEmpty()
                     && admin.listTopics().stream().anyMatch(live -> TopicName.collide(live.getName(), name));

@@ -96,6 +96,19 @@ class TopicDefaultsTest {
     }
 
     @Test
+    void aNewTopicTakesADeletedOnesPlaceButNotItsRecords() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("max.broker.partitions", "6"))) {
+            run(cluster, 0, "topic create precious --partitions 2");
+            run(cluster, 0, "topic delete precious");
+            run(cluster, 0, "topic create big --partitions 5");
+
+            assertThat(run(cluster, 1, "topic undelete precious").err()).contains("max.broker.partitions is 6");
+            run(cluster, 0, "topic delete big");
+            run(cluster, 0, "topic undelete precious");
+        }
+    }
+
+    @Test
     void aTopicFromBeforeASecondBrokerJoinedGetsAReplicaThere() {
         try (EmbeddedCluster cluster =
                         EmbeddedCluster.builder().voters(1).brokers(2).start();

@@ -12,11 +12,11 @@ import io.tidemark.v1.TopicGrowthRecord;
 import java.util.UUID;
 
 /**
- * Creates a topic or adds partitions, unless that exceeds a broker's limit or a user's share of it.
+ * Creates or undeletes a topic, or adds partitions, unless that exceeds a broker's limit or a user's share of it.
  *
  * @param user {@code FairShare.EXEMPT} if only the limit applies
  * @param brokerPartitions the partitions of one broker, of which users get shares
- * @param addition a {@link CreateTopic}, a {@link TopicStateCommands.Create} or an {@link AddPartitions}
+ * @param addition a {@link CreateTopic}, a {@link TopicStateCommands.Create}, an {@link UndeleteTopic} or an {@link AddPartitions}
  * @param growthFactor the replication factor to which a new topic grows as brokers join; 0 if it keeps its own
  */
 public record AddWithinShare(String user, int brokerPartitions, ClusterCommand addition, int growthFactor)
@@ -53,6 +53,7 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
             case CREATE_TOPIC -> message.setCreateTopic(inner.getCreateTopic());
             case CREATE_TOPIC_IN_STATE -> message.setCreateTopicInState(inner.getCreateTopicInState());
             case ADD_PARTITIONS -> message.setAddPartitions(inner.getAddPartitions());
+            case UNDELETE_TOPIC -> message.setUndeleteTopic(inner.getUndeleteTopic());
             default -> throw new IllegalArgumentException(inner.getCommandCase() + " adds no partitions");
         }
     }
@@ -68,6 +69,8 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
                                 .build();
                     case ADD_PARTITIONS ->
                         inner.setAddPartitions(message.getAddPartitions()).build();
+                    case UNDELETE_TOPIC ->
+                        inner.setUndeleteTopic(message.getUndeleteTopic()).build();
                     case ADDITION_NOT_SET -> inner.build();
                 };
         return new AddWithinShare(

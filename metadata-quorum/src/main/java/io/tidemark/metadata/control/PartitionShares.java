@@ -13,37 +13,60 @@ import io.tidemark.security.FairShare;
 import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionCreatorRecord;
-import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the partitions of every broker within its limit, and those that a user adds within its {@link FairShare}. A deleted topic
- * counts until it is purged, since its replicas take memory. To make room, the caller's deleted topics are purged early, those first
- * whose grace period ends soonest.
+ * Keeps the partitions of every broker within its limit, and those that a user adds within its {@link FairShare}. Deleted topics
+ * have a second limit of the same size, so they block no new topic, and even the deletion of all topics can be undone. An addition
+ * purges those of its caller that exceed it, first those whose grace period ends soonest.
  */
 public final class PartitionShares {
     private final ClusterDraft cluster;
     private final AddWithinShare command;
-    private final Map<Integer, Long> used;
-    private final Map<Integer, Long> held;
+    private final Usage live = new Usage();
+    private final Usage deleted = new Usage();
+    private final List<TopicImage> purgeable = new ArrayList<>();
 
     private PartitionShares(ClusterDraft cluster, AddWithinShare command) {
         this.cluster = cluster;
         this.command = command;
-        Collection<TopicImage> topics = cluster.before().topics().values();
-        this.used = byBroker(topics.stream().flatMap(topic -> topic.partitions().stream()));
-        this.held = byBroker(topics.stream().flatMap(this::ownPartitions));
+        for (TopicImage topic : cluster.before().topics().values()) {
+            boolean isApart = topic.isDeleted() && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+            (isApart ? deleted : live).count(topic, 1);
+            // A user must not be able to end the grace period of another's topic.
+            if (isApart
+                    && (isExempt()
+                            || ownPartitions(topic).count()
+                                    == topic.partitions().size())) {
+                purgeable.add(topic);
+            }
+        }
+        purgeable.sort(Comparator.comparingLong(TopicImage::purgeAtMs));
+    }
+
+    /** The replicas on each broker: all of them, and those that the command's user has added. */
+    private final class Usage {
+        private final Map<Integer, Long> used = new TreeMap<>();
+        private final Map<Integer, Long> held = new TreeMap<>();
+
+        void count(TopicImage topic, long sign) {
+            PartitionShares.count(used, topic.partitions().stream(), sign);
+            PartitionShares.count(held, ownPartitions(topic), sign);
+        }
+
+        boolean fits(int brokerId) {
+            long all = used.getOrDefault(brokerId, 0L);
+            return isExempt()
+                    ? all <= command.brokerPartitions()
+                    : FairShare.allows(held.getOrDefault(brokerId, 0L), all, command.brokerPartitions());
+        }
     }
 
     /** Whether an answer is a refusal by this rule. No other refusal of an addition names a partition. */
@@ -70,26 +93,21 @@ public final class PartitionShares {
 
     private @Nullable Decision add(TopicImage topic) {
         TopicImage before = cluster.before().topics().get(topic.topicId());
-        int first = before == null ? 0 : before.partitions().size();
+        boolean isUndeleted = before != null && before.isDeleted() && !topic.isDeleted();
+        int first = before == null || isUndeleted ? 0 : before.partitions().size();
         List<PartitionImage> added =
                 topic.partitions().subList(first, topic.partitions().size());
-        Map<Integer, Long> receivers = byBroker(added.stream());
-        count(used, added.stream(), 1);
-        count(held, added.stream(), 1);
-        Deque<TopicImage> purgeable = purgeable();
-        for (int brokerId : receivers.keySet()) {
-            for (Iterator<TopicImage> next = purgeable.iterator(); !fits(brokerId) && next.hasNext(); ) {
-                TopicImage deleted = next.next();
-                if (deleted.partitions().stream()
-                        .anyMatch(each -> each.replicas().contains(brokerId))) {
-                    next.remove();
-                    purge(deleted);
-                }
-            }
-            if (!fits(brokerId)) {
+        count(live.used, added.stream(), 1);
+        count(live.held, isUndeleted ? ownPartitions(topic) : added.stream(), 1);
+        for (int brokerId : brokersOf(added)) {
+            if (!live.fits(brokerId)) {
                 return refusal(new PartitionKey(topic.topicId(), first), brokerId);
             }
         }
+        if (isUndeleted) {
+            return null;
+        }
+        purgeExcess();
         if (!isExempt()) {
             cluster.put(
                     AddWithinShare.CREATORS,
@@ -108,34 +126,21 @@ public final class PartitionShares {
         return command.user().equals(FairShare.EXEMPT);
     }
 
-    private boolean fits(int brokerId) {
-        long all = used.getOrDefault(brokerId, 0L);
-        return isExempt()
-                ? all <= command.brokerPartitions()
-                : FairShare.allows(held.getOrDefault(brokerId, 0L), all, command.brokerPartitions());
-    }
-
-    /** A user must not be able to end the grace period of another's topic. */
-    private Deque<TopicImage> purgeable() {
-        return cluster.before().topics().values().stream()
-                .filter(topic -> topic.isDeleted() && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS)
-                .filter(topic -> isExempt()
-                        || ownPartitions(topic).count() == topic.partitions().size())
-                .sorted(Comparator.comparingLong(TopicImage::purgeAtMs))
-                .collect(Collectors.toCollection(ArrayDeque::new));
-    }
-
-    private void purge(TopicImage topic) {
-        cluster.delete(topic.topicId());
-        count(used, topic.partitions().stream(), -1);
-        count(held, ownPartitions(topic), -1);
+    private void purgeExcess() {
+        for (TopicImage topic : purgeable) {
+            if (!brokersOf(topic.partitions()).stream().allMatch(deleted::fits)) {
+                cluster.delete(topic.topicId());
+                deleted.count(topic, -1);
+            }
+        }
+        purgeable.clear();
     }
 
     private Decision refusal(PartitionKey first, int brokerId) {
         String excess = isExempt()
-                ? "broker " + brokerId + " would have " + used.get(brokerId) + " partitions"
+                ? "broker " + brokerId + " would have " + live.used.get(brokerId) + " partitions"
                 : SecurityNames.USER_PREFIX + command.user() + " has used up its share of the partitions of broker "
-                        + brokerId + ": it would have " + held.get(brokerId) + " of " + used.get(brokerId);
+                        + brokerId + ": it would have " + live.held.get(brokerId) + " of " + live.used.get(brokerId);
         String message = excess + ", and max.broker.partitions is " + command.brokerPartitions()
                 + "; use fewer partitions, delete unused topics, add brokers, or raise that setting or the heap";
         ErrorCode error = ErrorCode.ERROR_CODE_INVALID_PARTITIONS;
@@ -166,9 +171,11 @@ public final class PartitionShares {
         partitions.forEach(partition -> partition.replicas().forEach(id -> counts.merge(id, sign, Long::sum)));
     }
 
-    private static Map<Integer, Long> byBroker(Stream<PartitionImage> partitions) {
-        return partitions
+    private static List<Integer> brokersOf(List<PartitionImage> partitions) {
+        return partitions.stream()
                 .flatMap(partition -> partition.replicas().stream())
-                .collect(Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
+                .distinct()
+                .sorted()
+                .toList();
     }
 }

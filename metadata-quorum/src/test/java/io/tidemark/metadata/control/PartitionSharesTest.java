@@ -91,20 +91,36 @@ class PartitionSharesTest {
     }
 
     @Test
-    void onlyAsManyOfTheCallersDeletedTopicsArePurgedAsANewOneNeeds() {
-        add("tenant", topic("theirs", 100, 3));
-        add("greedy", topic("older", 300, 3));
-        add("greedy", topic("newer", 300, 3));
-        apply(new ClusterCommand.DeleteTopic(id("theirs"), 1_000L));
-        apply(new ClusterCommand.DeleteTopic(id("older"), 2_000L));
-        apply(new ClusterCommand.DeleteTopic(id("newer"), 3_000L));
+    void everyTopicOfAFullBrokerCanBeDeletedAndReplacedAndStillComesBack() {
+        add(FairShare.EXEMPT, topic("precious", 1_000, 3));
+        apply(new ClusterCommand.DeleteTopic(id("precious"), 1_000L));
+        assertThat(add(FairShare.EXEMPT, topic("new", 1_000, 3)).isOk()).isTrue();
+        ClusterCommand undelete = new ClusterCommand.UndeleteTopic(id("precious"), "");
 
-        assertThat(add("greedy", topic("huge", 850, 3))).matches(PartitionShares::isRefusal);
+        assertThat(add(FairShare.EXEMPT, undelete)).matches(PartitionShares::isRefusal);
+        apply(new ClusterCommand.DeleteTopic(id("new"), 1_000L));
+        assertThat(add(FairShare.EXEMPT, undelete).isOk()).isTrue();
+
+        assertThat(image.topicIds()).containsOnlyKeys("precious");
+    }
+
+    @Test
+    void deletedTopicsHaveALimitOfTheirOwnAndOnlyTheCallersOldestArePurgedForIt() {
+        addAndDelete("tenant", "theirs", 100, 1_000);
+        addAndDelete("greedy", "older", 500, 2_000);
+        addAndDelete("greedy", "newer", 500, 3_000);
+
+        assertThat(add("greedy", topic("huge", 900, 3))).matches(PartitionShares::isRefusal);
         assertThat(image.topics()).hasSize(3);
-        assertThat(add("greedy", topic("a", 400, 3)).isOk()).isTrue();
+        addAndDelete("greedy", "a", 450, 4_000);
         assertThat(image.topics()).containsOnlyKeys(id("theirs"), id("newer"), id("a"));
         assertThat(add(FairShare.EXEMPT, topic("b", 300, 3)).isOk()).isTrue();
         assertThat(image.topics()).containsOnlyKeys(id("newer"), id("a"), id("b"));
+    }
+
+    private void addAndDelete(String user, String name, int partitions, long graceMs) {
+        assertThat(add(user, topic(name, partitions, 3)).isOk()).isTrue();
+        apply(new ClusterCommand.DeleteTopic(id(name), graceMs));
     }
 
     private CommandAnswer add(String user, ClusterCommand addition) {

@@ -221,10 +221,14 @@ public final class TopicRequests {
                                 + " rename that topic first");
             }
         }
-        return backend.submit(
+        ClusterCommand command = new ClusterCommand.UndeleteTopic(topic.topicId(), newName);
+        return backend.audited(
                 context,
                 request.toBuilder().setName(topic.name()).build(),
-                new ClusterCommand.UndeleteTopic(topic.topicId(), newName));
+                image.featureLevel() < FeatureLevel.SAFE_DEFAULTS
+                        ? backend.submit(command)
+                        : backend.add(context, command, false, false),
+                false);
     }
 
     /** Adds partitions to a topic. */
