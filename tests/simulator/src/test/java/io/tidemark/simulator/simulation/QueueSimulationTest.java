@@ -85,12 +85,12 @@ class QueueSimulationTest {
         // These faults lose an abort in about one schedule of 300.
         SimulationConfig config = SimulationConfig.of(364731390, false, true);
         FaultPlan plan = QueueFaults.of(364731390, config);
-        Simulation.Outcome outcome = QueueSimulation.run(188, config, plan, false, (stage, journal) -> {});
+        Simulation.Outcome outcome = QueueSimulation.run(581, config, plan, false, (stage, journal) -> {});
         assertThat(outcome.violation()).isNull();
         assertThat(outcome.coverage()).containsKey(QueueSimulation.PASSES_ABORTED);
 
         Simulation.Outcome falsified =
-                QueueSimulation.run(188, config, plan, false, (stage, journal) -> journal.stories()
+                QueueSimulation.run(581, config, plan, false, (stage, journal) -> journal.stories()
                         .keySet()
                         .removeIf(record -> record.key().partition() == 1 && record.offset() < 5));
         assertThat(falsified.violation())

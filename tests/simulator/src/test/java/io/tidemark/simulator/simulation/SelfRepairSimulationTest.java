@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.simulator.simulation.cluster.SimulationConfig;
 import io.tidemark.simulator.simulation.cluster.Stage;
 import io.tidemark.simulator.simulation.cluster.World;
+import io.tidemark.simulator.simulation.faults.Fault;
 import io.tidemark.simulator.simulation.faults.FaultPlan;
 import io.tidemark.simulator.simulation.faults.SelfRepair;
 import io.tidemark.simulator.simulation.invariants.Rollbacks;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,11 +54,16 @@ class SelfRepairSimulationTest {
 
     @Test
     void theWaitForAnIntactReplicaCountsFromTheRegistrationOfABrokerThatHasSinceRestarted() {
-        SimulationConfig config = SimulationConfig.of(410, false);
-        Simulation.Outcome outcome = Simulation.run(410, config, SelfRepair.plan(410, config), false);
+        // The last fault restarts broker 0 just before the controller's wait ends.
+        FaultPlan plan = new FaultPlan(
+                Stream.of("3000 KILL 1 0 9000", "3000 KILL 2 0 9000", "3000 ROLLBACK 0 0 500", "8330 KILL 0 0 1")
+                        .map(Fault::parse)
+                        .toList());
+
+        Simulation.Outcome outcome = Simulation.run(6, SimulationConfig.of(6, false), plan, false);
 
         assertThat(outcome.violation()).isNull();
-        assertThat(outcome.coverage()).containsKey(Rollbacks.BEYOND_GUARANTEE);
+        assertThat(outcome.coverage()).containsKey(Rollbacks.WAITED_ACROSS_RESTART);
     }
 
     /** Runs the first seeds that have a spare broker, and returns what they reached. */

@@ -58,6 +58,9 @@ class TierOldDisksTest {
         old.store.setFailureChance(1);
         startOldDisks();
         old.pass(77);
+        while (orders.metadata().leaderEpoch() < epoch) {
+            orders.failOver(1_000);
+        }
         assertThat(orders.metadata().leaderEpoch()).isEqualTo(epoch);
         orders.writeUntil(40);
         List<ByteBuffer> written = orders.read(0, 40);

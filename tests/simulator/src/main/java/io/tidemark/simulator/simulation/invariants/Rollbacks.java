@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 
 /**
  * Volumes that roll back without a reboot. A replica that lost committed records this way may be elected only when no intact
@@ -24,6 +25,9 @@ import java.util.function.IntPredicate;
 public final class Rollbacks {
     public static final String PASSED_OVER = "election passes over a rolled-back replica";
     public static final String BEYOND_GUARANTEE = "rolled-back replica elected for want of an intact one";
+
+    /** Reached when the wait for an intact replica has run out, although every waiting broker has restarted since it began. */
+    public static final String WAITED_ACROSS_RESTART = "the wait for an intact replica outlasts a restart";
 
     /** When each broker last registered. The controller counts its wait from then, even if that process has ended. */
     private final Map<Integer, Long> registeredMs = new HashMap<>();
@@ -79,6 +83,12 @@ public final class Rollbacks {
             if (isAvoidable(stage, key, before, after, id -> isIntact(stage, key, id))) {
                 stage.world().violated("I26 an intact eligible replica wins the election", before + " -> " + after);
             }
+            if (after.elr().stream().anyMatch(id -> isIntact(stage, key, id))
+                    && mayHaveTimedOut(stage, before)
+                    && !mayHaveTimedOut(
+                            stage, before, id -> stage.machines().get(id).startedMs())) {
+                stage.world().reached(WAITED_ACROSS_RESTART);
+            }
             stage.world().reached(BEYOND_GUARANTEE);
             stage.oracle().beyondBudget(key, winner.disk().lossOffset(key));
         }
@@ -93,11 +103,14 @@ public final class Rollbacks {
                 && !mayHaveTimedOut(stage, before);
     }
 
-    /** Simulated clocks run up to 3 % fast. */
     private boolean mayHaveTimedOut(Stage stage, PartitionImage partition) {
+        return mayHaveTimedOut(stage, partition, id -> Objects.requireNonNull(registeredMs.get(id)));
+    }
+
+    /** Simulated clocks run up to 3 % fast. */
+    private static boolean mayHaveTimedOut(Stage stage, PartitionImage partition, IntToLongFunction sinceMs) {
         return partition.unverifiedElr().stream()
-                .anyMatch(id -> stage.world().nowMs() - Objects.requireNonNull(registeredMs.get(id))
-                        >= SimVoter.ROLLBACK_WAIT_MS * 0.95);
+                .anyMatch(id -> stage.world().nowMs() - sinceMs.applyAsLong(id) >= SimVoter.ROLLBACK_WAIT_MS * 0.95);
     }
 
     private static boolean holdsSparedPrefix(Stage stage, PartitionKey key, int brokerId) {

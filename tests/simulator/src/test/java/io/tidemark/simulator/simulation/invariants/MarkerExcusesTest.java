@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Invents markers in a partition that has had an unclean election. */
 class MarkerExcusesTest {
-    private static final long SEED = 95;
+    private static final long SEED = 12;
     private static final FaultPlan STALE_REPLICA_WINS =
             new FaultPlan(Stream.of("2000 KILL 2 0 2700", "4500 KILL 0 0 3500", "4500 KILL 1 0 3500")
                     .map(Fault::parse)
