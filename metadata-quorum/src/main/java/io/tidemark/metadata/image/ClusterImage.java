@@ -79,4 +79,10 @@ public record ClusterImage(
                 .findFirst()
                 .orElse(null);
     }
+
+    /** Whether the topic exists and is not deleted. */
+    public boolean isLive(UUID topicId) {
+        TopicImage topic = topics.get(topicId);
+        return topic != null && !topic.isDeleted();
+    }
 }

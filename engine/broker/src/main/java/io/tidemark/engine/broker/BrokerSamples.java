@@ -21,14 +21,12 @@ import io.tidemark.engine.transport.LagService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.ReadLagResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -77,18 +75,14 @@ final class BrokerSamples implements AutoCloseable {
     Samples replicas() throws InterruptedException, ExecutionException {
         // A deleted topic keeps its logs during its grace period, and a new topic may have its name.
         List<ReplicaSamples.Replica> live = survey.replicas().stream()
-                .filter(replica -> isLive(replica.snapshot().topicId()))
+                .filter(replica -> metadata.image().isLive(replica.snapshot().topicId()))
                 .toList();
-        long unopened =
-                survey.unopened().stream().filter(key -> isLive(key.topicId())).count();
+        long unopened = survey.unopened().stream()
+                .filter(key -> metadata.image().isLive(key.topicId()))
+                .count();
         Samples samples = ReplicaSamples.of(live, (int) unopened, replicaLimit);
         samples.add(Metric.ARRIVAL_AHEAD_SECONDS, survey.arrivalAheadMs() / 1e3);
         return samples;
-    }
-
-    private boolean isLive(UUID topicId) {
-        TopicImage topic = metadata.image().topics().get(topicId);
-        return topic != null && !topic.isDeleted();
     }
 
     Samples groups() throws InterruptedException, ExecutionException {

@@ -251,6 +251,20 @@ class KafkaAdminTest {
     }
 
     @Test
+    void theLogsOfADeletedTopicAreNotDescribed() throws Exception {
+        create("shelved", Map.of()).get();
+        TopicPartition partition = new TopicPartition("shelved", 0);
+        try (var producer = DataClients.producer(CLUSTER.kafkaBootstrap(), Map.of())) {
+            producer.send(new ProducerRecord<>("shelved", "v")).get();
+        }
+
+        ADMIN.deleteTopics(List.of("shelved")).all().get();
+
+        assertThat(only(ADMIN.describeLogDirs(List.of(1)).allDescriptions()).values())
+                .noneMatch(directory -> directory.replicaInfos().containsKey(partition));
+    }
+
+    @Test
     void administersReplicasAndTheCluster() throws Exception {
         create("replica", Map.of()).get();
         TopicPartition partition = new TopicPartition("replica", 0);

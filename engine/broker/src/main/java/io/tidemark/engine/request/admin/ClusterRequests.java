@@ -79,7 +79,7 @@ public final class ClusterRequests {
         return response.build();
     }
 
-    /** Describes the replicas on this broker. */
+    /** Describes the replicas on this broker by topic name. So it leaves out deleted topics, whose names may be in use again. */
     public DescribeReplicasResponse describeReplicas(RequestContext context, DescribeReplicasRequest request) {
         authorizer.require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         BrokerSnapshot snapshot = backend.snapshot().get();
@@ -91,7 +91,11 @@ public final class ClusterRequests {
                 .setDiskHeadroomBytes(DiskHeadroom.bytes(Math.max(0, snapshot.diskTotalBytes())))
                 .addAllTierDeletionFailures(snapshot.tierDeletionFailures())
                 .addAllRemovedTierReplicas(snapshot.removedTierReplicas());
-        snapshot.partitions().stream()
+        ClusterImage image = backend.metadata().image();
+        var live = snapshot.partitions().stream()
+                .filter(replica -> image.isLive(replica.topicId()))
+                .toList();
+        live.stream()
                 .filter(replica -> replica.corruption() != null)
                 .limit(CORRUPT_REPLICAS_MAX)
                 .forEach(replica -> response.addCorruptReplicas(CorruptReplica.newBuilder()
@@ -101,11 +105,10 @@ public final class ClusterRequests {
         snapshot.losses().stream()
                 .limit(CORRUPT_REPLICAS_MAX - response.getCorruptReplicasCount())
                 .forEach(response::addCorruptReplicas);
-        snapshot.partitions().stream()
+        live.stream()
                 .filter(replica ->
                         request.getTopicsCount() == 0 || request.getTopicsList().contains(replica.topic()))
-                .forEach(replica -> response.addReplicas(
-                        Descriptions.of(replica, backend.metadata().image())));
+                .forEach(replica -> response.addReplicas(Descriptions.of(replica, image)));
         return response.build();
     }
 
