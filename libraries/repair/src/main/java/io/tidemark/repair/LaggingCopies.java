@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Warns of the mirrors, backups and brokers that would show retracted records. A mirror of release 0.4.0 cannot tell that itself. */
+/** Warns of the mirrors, backups and brokers that would show retracted records. A mirror below feature level 12 cannot tell that itself. */
 public final class LaggingCopies {
     private LaggingCopies() {}
 

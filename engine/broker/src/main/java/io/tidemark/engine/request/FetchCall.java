@@ -88,6 +88,7 @@ final class FetchCall {
             FetchRequest request,
             DataPath path,
             FetchMode mode,
+            OlderCopiers older,
             Responder<LentResponse<FetchResponse>> out) {
         this.context = context;
         this.request = request;
@@ -98,7 +99,7 @@ final class FetchCall {
         this.lease = path.lease(path.memory().fetch(), context);
         TopicAccess topics = path.topics();
         request.getPartitionsList()
-                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, topics, request, mode)));
+                .forEach(wanted -> reads.add(new PartitionRead(context, wanted, topics, request, mode, older)));
     }
 
     /** The time for which the quota delayed the fetch counts towards its wait. */
@@ -214,7 +215,7 @@ final class FetchCall {
         }
         LogSlice slice = MappedReads.getUnchecked(() ->
                 read.visiblePart(served.slice(), served.limits(), served.start().hidden()));
-        int sizeBytes = overQuota ? 0 : slice.sizeBytes();
+        int sizeBytes = overQuota || !read.getsRecords() ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
         boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(sizes.cost(foundBytes + sizeBytes));

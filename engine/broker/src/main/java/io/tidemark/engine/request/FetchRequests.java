@@ -15,17 +15,19 @@ public final class FetchRequests {
     private static final Fetch REFUSED = () -> {};
 
     private final DataPath path;
+    private final OlderCopiers older;
 
     /** Null for the broker's own reads. */
     private final @Nullable TrafficCounting traffic;
 
-    /** Holds no state of its own. */
+    /** For the fetches of one listener. */
     public FetchRequests(DataPath path) {
         this(path, new TrafficCounting(path));
     }
 
     private FetchRequests(DataPath path, @Nullable TrafficCounting traffic) {
         this.path = path;
+        this.older = new OlderCopiers(path.image());
         this.traffic = traffic;
     }
 
@@ -54,7 +56,8 @@ public final class FetchRequests {
     public @Nullable Fetch watch(
             RequestContext context, FetchPartition wanted, String rack, Isolation isolation, Runnable ended) {
         FetchRequest options = FetchRequest.newBuilder().setIsolation(isolation).build();
-        PartitionRead read = new PartitionRead(context, wanted, path.topics(), options, mode(rack, false, false));
+        PartitionRead read =
+                new PartitionRead(context, wanted, path.topics(), options, mode(rack, false, false), older);
         if (read.isFinal()) {
             return null;
         }
@@ -150,7 +153,7 @@ public final class FetchRequests {
             out.fail(refusal);
             return REFUSED;
         }
-        FetchCall call = new FetchCall(context, request, path, mode, traffic == null ? out : traffic.fetch(out));
+        FetchCall call = new FetchCall(context, request, path, mode, older, traffic == null ? out : traffic.fetch(out));
         ByteRateQuota quota = path.quotas().fetch();
         int delayMs = Math.min(quota.throttleMs(context), ByteRateQuota.DELAY_MAX_MS);
         if (delayMs == 0) {

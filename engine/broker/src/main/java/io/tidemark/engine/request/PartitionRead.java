@@ -60,6 +60,7 @@ final class PartitionRead {
     /** A mirror's copier compares the end of its own log with the source, whatever the cut. */
     private final boolean ignoresCut;
 
+    private OlderCopiers.Allowance allowance = OlderCopiers.Allowance.ALL;
     private Outcomes outcomes = Outcomes.NONE;
     private TransferInfo.@Nullable Builder transferInfo;
     private @Nullable DivergingEpoch diverging;
@@ -82,7 +83,12 @@ final class PartitionRead {
     private volatile @Nullable TierRead tier;
 
     PartitionRead(
-            RequestContext context, FetchPartition wanted, TopicAccess topics, FetchRequest options, FetchMode mode) {
+            RequestContext context,
+            FetchPartition wanted,
+            TopicAccess topics,
+            FetchRequest options,
+            FetchMode mode,
+            OlderCopiers older) {
         this.lends = mode.lends() && !options.getDecodeRecords();
         this.transfer = options.getTransfer();
         this.readsCommitted = options.getIsolation() != Isolation.ISOLATION_READ_UNCOMMITTED;
@@ -96,7 +102,12 @@ final class PartitionRead {
         this.key = target.key();
         this.topicName = target.topic() == null ? "" : target.topic().name();
         this.nearReplicas = mode.replicasFor(topicName);
-        this.refusal = refusalOf(context, target, options);
+        this.refusal = refusalOf(context, target);
+        if (transfer && !options.getKnowsRetractions() && refusal == null && target.topic() != null) {
+            OlderCopiers.Verdict verdict = older.judge(context, wanted, target.topic());
+            this.allowance = verdict.allowance();
+            this.refusal = verdict.refusal();
+        }
         this.failover = transfer ? null : topics.failoverOf(target.topic());
         this.skipped = transfer && target.topic() != null
                 ? OffsetGaps.skipped(
@@ -109,7 +120,7 @@ final class PartitionRead {
                 && topics.check(context, Permission.TOPIC_IMPORT, topicName) == null;
     }
 
-    private @Nullable Refusal refusalOf(RequestContext context, TopicAccess.Resolved target, FetchRequest options) {
+    private @Nullable Refusal refusalOf(RequestContext context, TopicAccess.Resolved target) {
         TopicImage topic = target.topic();
         if (topic == null) {
             return new Refusal(target.error(), target.message());
@@ -122,10 +133,7 @@ final class PartitionRead {
                     ErrorCode.ERROR_CODE_TOPIC_RESTORING,
                     "topic \"" + topic.name() + "\" is being restored; read it when the restore has finished");
         }
-        if (!transfer) {
-            return truncationOf(topic);
-        }
-        return options.getKnowsRetractions() ? null : topics.refuseOldBackup(context, wanted, topic);
+        return transfer ? null : truncationOf(topic);
     }
 
     /** A consumer that has read records which a failback removed must not continue in their replacements unawares. */
@@ -167,7 +175,14 @@ final class PartitionRead {
         return wanted.getFetchOffset();
     }
 
+    boolean getsRecords() {
+        return allowance != OlderCopiers.Allowance.NO_RECORDS;
+    }
+
     int maxBytes() {
+        if (allowance != OlderCopiers.Allowance.ALL) {
+            return 1;
+        }
         return wanted.getMaxBytes() <= 0 ? DEFAULT_MAX_BYTES : wanted.getMaxBytes();
     }
 

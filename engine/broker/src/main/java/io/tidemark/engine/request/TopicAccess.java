@@ -12,19 +12,16 @@ import io.tidemark.metadata.image.Failovers;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.SiteMoves;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.recovery.RecoveryGaps;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.RetractionParts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Resolves topics in the latest image, authorizes access to them and protects internal topics. Thread-safe. */
 public final class TopicAccess {
-    private static final String MIRROR_CLIENT_ID = "mirror";
 
     private final Supplier<ClusterImage> image;
     private final Authorizer authorizer;
@@ -216,25 +212,6 @@ public final class TopicAccess {
         boolean opens =
                 topic.state() == TopicState.TOPIC_STATE_WRITABLE || topic.state() == TopicState.TOPIC_STATE_PROMOTING;
         return !isTransactional && (opens || SiteMoves.awaitsSwitch(current, topic));
-    }
-
-    /**
-     * Refuses the transfer of a backup tool that would store retracted records without their retractions. After an access error, that
-     * tool completes its other topics and then fails. An old standby may read, because a failover needs its good records: its copier
-     * sends no topic name, and its other reads have the mirror's client id. A restore reads only what it owns.
-     */
-    @Nullable
-    Refusal refuseOldBackup(RequestContext context, FetchPartition wanted, TopicImage topic) {
-        boolean isBackup = !wanted.getTopic().isEmpty()
-                && wanted.getOwner().isEmpty()
-                && !MIRROR_CLIENT_ID.equals(context.clientId());
-        return isBackup && Retractions.of(image.get(), topic.topicId()).stream().anyMatch(RetractionParts::isInForce)
-                ? new Refusal(
-                        ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
-                        "topic " + topic.name()
-                                + " has retracted records, which this backup tool is too old to keep hidden,"
-                                + " so the topic is not being backed up; upgrade the tool (no ACL is missing)")
-                : null;
     }
 
     /** Whether the partition may get batches of transactions. */

@@ -10,6 +10,8 @@ import io.tidemark.engine.monitor.LagReader;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.SteppedBroker;
+import io.tidemark.metadata.image.ControllerTerms;
+import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Batches;
@@ -17,6 +19,7 @@ import io.tidemark.record.Compression;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
@@ -29,6 +32,8 @@ import io.tidemark.v1.ReadLagResponse;
 import io.tidemark.v1.Record;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,11 +52,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class RetractedReadsTest {
     private final SteppedBroker broker;
+    private final FetchRequests requests;
     private final List<FetchRequests.Fetch> fetches = new ArrayList<>();
 
     RetractedReadsTest(@TempDir Path directory) throws IOException {
         broker =
                 new SteppedBroker(directory, new MemoryLimits(96 << 20, 64 << 20), (context, permission, name) -> true);
+        requests = new FetchRequests(broker.path());
     }
 
     @AfterEach
@@ -114,7 +121,7 @@ class RetractedReadsTest {
 
     private Outcome<FetchResponse> start(FetchRequest.Builder request) {
         Outcome<FetchResponse> outcome = new Outcome<>();
-        fetches.add(new FetchRequests(broker.path()).fetch(SteppedBroker.peer("a"), request.build(), outcome));
+        fetches.add(requests.fetch(SteppedBroker.peer("a"), request.build(), outcome));
         broker.run();
         return outcome;
     }
@@ -185,22 +192,77 @@ class RetractedReadsTest {
     }
 
     @Test
-    void anOldBackupToolIsRefusedWhileARetractionIsInForceButAnOldStandbyIsNot() {
+    void anOldBackupToolIsRefusedWhileARetractionIsInForce() {
         write(Compression.NONE, 100, 101);
         Retraction.Builder row = row(1, 2);
-        FetchRequest.Builder standby = request(0).setTransfer(true);
-        standby.getPartitionsBuilder(0).clearTopic().setTopicId(row.getTopicId());
-        FetchRequest.Builder backup = standby.clone();
-        backup.getPartitionsBuilder(0).setTopic("orders");
+        FetchRequest.Builder backup = request(0).setTransfer(true);
         assertThat(fetch(backup).getBatches()).isNotEmpty();
 
         broker.put(row.build());
         assertThat(fetch(backup).getError()).isEqualTo(ErrorCode.ERROR_CODE_NOT_AUTHORIZED);
         assertThat(fetch(backup).getErrorMessage()).contains("upgrade the tool");
-        assertThat(fetch(standby).getBatches()).isNotEmpty();
 
         broker.put(row.setReinstated(true).build());
         assertThat(fetch(backup).getBatches()).isNotEmpty();
+    }
+
+    /** The fetch of a mirror of release 0.5.0 or earlier that has no position. */
+    private FetchRequest.Builder copy(long offset) {
+        ControllerTerm term =
+                ControllerTerm.newBuilder().setId(7).setStartedMs(1).build();
+        broker.apply(TableChanges.NONE.put(ControllerTerms.TABLE, term));
+        FetchRequest.Builder request = request(offset).setTransfer(true);
+        request.getPartitionsBuilder(0).clearTopic().setTopicId(WireIds.toWire(SteppedBroker.TOPIC_ID));
+        return request;
+    }
+
+    @Test
+    void aMirrorThatNeverReturnsItsPositionGetsNoRecordAndIsRefused() {
+        write(Compression.NONE, 100, 101);
+
+        List<FetchedPartition> results =
+                LongStream.range(0, 100).mapToObj(unused -> fetch(copy(0))).toList();
+
+        assertThat(results).allMatch(result -> result.getBatches().isEmpty());
+        assertThat(results.get(10).getErrorMessage()).contains("older than 0.5.0", "upgrade");
+        assertThat(results.subList(10, 100))
+                .as("a newer mirror that has lost the first responses gets the position again")
+                .anyMatch(result -> result.getTransfer().hasPosition());
+    }
+
+    @Test
+    void aMirrorThatReturnsItsPositionOrKnowsRetractionsIsServed() {
+        write(Compression.NONE, 100, 101);
+        FetchRequest.Builder second = copy(0);
+        second.getPartitionsBuilder(0).setCopiedAt(fetch(copy(0)).getTransfer().getPosition());
+
+        assertThat(offsets(fetch(second))).containsExactly(0L, 1L);
+        assertThat(offsets(fetch(copy(0).setKnowsRetractions(true)))).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aMirrorWithoutAPositionCanCompareItsLastBatchButGetsNoLaterOne() {
+        write(Compression.NONE, 100, 101);
+        write(Compression.NONE, 102);
+
+        assertThat(offsets(fetch(copy(2)))).isEmpty();
+        for (int probe = 0; probe < 10; probe++) {
+            assertThat(offsets(fetch(copy(1)))).containsExactly(0L, 1L);
+        }
+    }
+
+    @Test
+    void anOldBackupToolCannotReadBackItsRestore() {
+        TopicStatus restoring = TopicStatus.newBuilder()
+                .setState(TopicState.TOPIC_STATE_RESTORING)
+                .setOwner("restore:1")
+                .build();
+        broker.put(restoring);
+        FetchRequest.Builder readBack = request(0).setTransfer(true);
+        readBack.getPartitionsBuilder(0).setOwner("restore:1");
+
+        assertThat(fetch(readBack).getErrorMessage()).contains("older than 0.5.0", "upgrade the tool");
+        assertThat(fetch(readBack.setKnowsRetractions(true)).getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
     }
 
     @Test

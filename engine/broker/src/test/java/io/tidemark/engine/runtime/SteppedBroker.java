@@ -26,12 +26,14 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -195,6 +198,19 @@ public final class SteppedBroker implements AutoCloseable {
 
     /** Stores a row without running the shard. */
     public void put(Retraction row) {
+        apply(TableChanges.NONE.put(Retractions.TABLE, row));
+    }
+
+    /** Changes the topic's status without running the shard. */
+    public void put(TopicStatus status) {
+        TopicImage old = Objects.requireNonNull(metadata.image.topics().get(TOPIC_ID));
+        metadata.image = TestCluster.image(
+                metadata.image.index() + 1,
+                new TopicImage(TOPIC_ID, old.name(), old.partitions(), old.configs(), old.purgeAtMs(), status));
+    }
+
+    /** Changes the tables of the image. */
+    public void apply(TableChanges changes) {
         ClusterImage old = metadata.image;
         metadata.image = new ClusterImage(
                 old.index() + 1,
@@ -205,7 +221,7 @@ public final class SteppedBroker implements AutoCloseable {
                 old.clusterConfigs(),
                 old.nextProducerId(),
                 old.featureLevel(),
-                old.tables().apply(TableChanges.NONE.put(Retractions.TABLE, row)));
+                old.tables().apply(changes));
     }
 
     /** Replaces the broker's metadata. */

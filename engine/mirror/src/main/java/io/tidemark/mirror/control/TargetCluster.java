@@ -178,8 +178,10 @@ final class TargetCluster implements AutoCloseable {
         if (leader == null) {
             throw new LinkException(topic.name() + "-" + partition + " has no leader; retry");
         }
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setTransfer(true).setMaxBytes(maxBytes);
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setTransfer(true)
+                .setKnowsRetractions(true)
+                .setMaxBytes(maxBytes);
         request.addPartitionsBuilder()
                 .setTopicId(Uuids.toBytes(topic.topicId()))
                 .setPartition(partition)

@@ -24,7 +24,7 @@ public final class FetchWire {
     /** The request for a fetch, given the leader of each position. */
     public static FetchRequest request(SourceFetch fetch, List<SourceRoutes.Leader> leaders) {
         FetchRequest.Builder request = FetchRequest.newBuilder()
-                .setTransfer(true)
+                .setTransfer(true).setKnowsRetractions(true)
                 .setMaxBytes(fetch.maxBytes())
                 .setMaxWaitMs(fetch.maxWaitMs());
         for (int i = 0; i < leaders.size(); i++) {

@@ -74,6 +74,7 @@ public final class SimArchiver extends SimClient {
         }
         FetchRequest request = FetchRequest.newBuilder()
                 .setTransfer(true)
+                .setKnowsRetractions(true)
                 .setMaxWaitMs(prng().below(2) * 100)
                 .addPartitions(from)
                 .build();

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ControllerTerms;
+import io.tidemark.metadata.image.Retractions;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchPartition;
+import io.tidemark.v1.TopicState;
+import io.tidemark.wire.RetractionParts;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses the backups, restores and mirrors of releases before 0.5.0, which would show retracted records. It judges the transfers that
+ * lack {@code knows_retractions}. Thread-safe.
+ *
+ * <p>The mirror of 0.5.0 lacks that flag too. It differs from older ones only in returning the cluster's position as {@code copied_at},
+ * once a response has given it one. So a mirror without a position gets a few responses that have no new records, and then the refusal.
+ */
+final class OlderCopiers {
+    /** A node of 0.5.0 reads its own cluster's copies with this client id, and without a position. */
+    private static final String OWN_NODE = "mirror-control";
+
+    /** Of every {@code CYCLE} fetches, the first {@code OFFERS} get the position, because a mirror may drop a response. */
+    private static final int OFFERS = 3;
+
+    private static final int CYCLE = 32;
+    private static final int READERS_MAX = 20_000;
+
+    private final Supplier<ClusterImage> image;
+    private final Map<Reader, Progress> readers = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** How much a transfer may read. */
+    enum Allowance {
+        ALL,
+        ONE_BATCH,
+        NO_RECORDS
+    }
+
+    /** @param refusal null if the transfer is served */
+    record Verdict(Allowance allowance, @Nullable Refusal refusal) {
+        static final Verdict SERVED = new Verdict(Allowance.ALL, null);
+    }
+
+    private record Reader(String peer, UUID topicId, int partition) {}
+
+    /** The highest offset that a reader has asked for, and how often it has repeated that. */
+    private record Progress(long offset, int repeats) {}
+
+    OlderCopiers(Supplier<ClusterImage> image) {
+        this.image = image;
+    }
+
+    Verdict judge(RequestContext context, FetchPartition wanted, TopicImage topic) {
+        if (topic.state() == TopicState.TOPIC_STATE_RESTORING) {
+            // Its imports look like any others, but it reads them back before it opens the topic.
+            return refuse(
+                    ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                    "this backup tool is older than 0.5.0, and could restore retracted records; delete the unfinished topic "
+                            + topic.name() + ", upgrade the tool, and restore again");
+        }
+        // Only a mirror's copier sends no name.
+        return wanted.getTopic().isEmpty() ? judgeMirror(context, wanted, topic) : judgeBackup(topic);
+    }
+
+    /** After an access error, the tool completes its other topics and then fails. */
+    private Verdict judgeBackup(TopicImage topic) {
+        return Retractions.of(image.get(), topic.topicId()).stream().anyMatch(RetractionParts::isInForce)
+                ? refuse(
+                        ErrorCode.ERROR_CODE_NOT_AUTHORIZED,
+                        "topic " + topic.name()
+                                + " has retracted records, which this backup tool is too old to keep hidden,"
+                                + " so the topic is not being backed up; upgrade the tool (no ACL is missing)")
+                : Verdict.SERVED;
+    }
+
+    /** Any record may be retracted after it was copied, so this does not wait for a retraction. */
+    private Verdict judgeMirror(RequestContext context, FetchPartition wanted, TopicImage topic) {
+        if (wanted.hasCopiedAt() || context.clientId().equals(OWN_NODE)) {
+            return Verdict.SERVED;
+        }
+        if (new ControllerTerms(image.get()).last() == null) {
+            // The cluster has no position to offer until its controller's first command.
+            return new Verdict(Allowance.NO_RECORDS, null);
+        }
+        long offset = wanted.getFetchOffset();
+        Progress progress = count(new Reader(context.peer(), topic.topicId(), wanted.getPartition()), offset);
+        if (offset < progress.offset()) {
+            // A mirror that was upgraded to 0.5.0 takes the position only after it has compared a batch that it has.
+            return new Verdict(Allowance.ONE_BATCH, null);
+        }
+        return progress.repeats() < OFFERS
+                ? new Verdict(Allowance.NO_RECORDS, null)
+                : refuse(
+                        ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                        "the source refuses a mirror older than 0.5.0, which would show retracted records;"
+                                + " upgrade the mirror's cluster, and the link continues");
+    }
+
+    private synchronized Progress count(Reader reader, long offset) {
+        Progress known = readers.get(reader);
+        if (known != null && offset < known.offset()) {
+            return known;
+        }
+        Progress progress =
+                new Progress(offset, known != null && offset == known.offset() ? (known.repeats() + 1) % CYCLE : 0);
+        readers.put(reader, progress);
+        if (readers.size() > READERS_MAX) {
+            readers.remove(readers.keySet().iterator().next());
+        }
+        return progress;
+    }
+
+    private static Verdict refuse(ErrorCode error, String message) {
+        return new Verdict(Allowance.NO_RECORDS, new Refusal(error, message));
+    }
+}
