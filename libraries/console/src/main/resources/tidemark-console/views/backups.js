@@ -25,7 +25,7 @@ export const backups = (params) => [
 /** @param {{supported: boolean, topics: Page<Topic>}} data */
 function render({ supported, topics }) {
   if (!supported) {
-    return notice("neutral", "This feature level does not record backups", prose("Run 'tidemark features upgrade'."));
+    return notice("neutral", "The broker has no metadata yet", prose("Check 'tidemark quorum describe'."));
   }
   const rows = table(topics, "There are no topics that you may see.", [
     ["Topic", ({ name }) => topicLink(name, "protection")],

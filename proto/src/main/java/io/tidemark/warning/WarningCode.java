@@ -324,8 +324,6 @@ public enum WarningCode {
     TOPIC_IS_MIRROR(WARNING_SEVERITY_ERROR),
     /** A link keeps this name read-only here. Restore on the active site, or under a name that it does not select. */
     NAME_RESERVED_BY_LINK(WARNING_SEVERITY_ERROR),
-    /** The topic has retracted records, which the target would deliver. Upgrade it, or restore an earlier time. */
-    RETRACTIONS_UNSUPPORTED(WARNING_SEVERITY_ERROR),
     /** {@code --replication-factor} exceeds the number of brokers. */
     TOO_FEW_BROKERS(WARNING_SEVERITY_ERROR),
     /** Add space, select fewer topics or lower {@code --replication-factor}. */

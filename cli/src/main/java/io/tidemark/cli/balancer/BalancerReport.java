@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.balancer;
 
-import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.v1.BalancerSettings;
@@ -40,9 +39,6 @@ record BalancerReport(
     }
 
     static BalancerReport of(DescribeBalancerResponse response) {
-        if (!response.hasSettings()) {
-            throw CommandException.failed("cannot describe the balancer: the broker's software is too old; upgrade it");
-        }
         BalancerSettings settings = response.getSettings();
         return new BalancerReport(
                 new Settings(

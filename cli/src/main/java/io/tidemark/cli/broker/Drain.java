@@ -43,9 +43,7 @@ final class Drain {
 
     /** Moves that would take its replicas off it. */
     List<Reassignment> moves() {
-        // An older node ignores the evacuation request and returns a different plan.
         return admin.planEvacuation(brokerId).stream()
-                .filter(move -> !move.getReplicasList().contains(brokerId))
                 .map(move ->
                         move.toBuilder().setThrottleBytesPerS(throttleBytesPerS).build())
                 .toList();

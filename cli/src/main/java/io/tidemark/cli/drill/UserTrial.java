@@ -176,9 +176,6 @@ final class UserTrial {
         for (int from = 0; from < checks.size(); from += CHECKS_PER_REQUEST) {
             List<Acl> chunk = checks.subList(from, Math.min(checks.size(), from + CHECKS_PER_REQUEST));
             List<Boolean> results = own.security().checkPermissions(chunk);
-            if (results.size() != chunk.size()) {
-                throw CommandException.failed("the target cannot check permissions; upgrade all its nodes");
-            }
             IntStream.range(0, chunk.size()).filter(results::get).forEach(index -> allowed.add(chunk.get(index)));
         }
         return allowed;

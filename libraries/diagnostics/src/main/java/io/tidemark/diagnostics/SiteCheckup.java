@@ -54,7 +54,7 @@ final class SiteCheckup {
         }
     }
 
-    /** Describes the links, unless the cluster is too old to have any or has no quorum to describe them. */
+    /** Describes the links, unless the node has no metadata yet or the cluster has no quorum. */
     static SiteCheckup of(Admin admin, DescribeBackupsResponse recorded, boolean hasQuorum) {
         try {
             List<MirrorProgress> links =

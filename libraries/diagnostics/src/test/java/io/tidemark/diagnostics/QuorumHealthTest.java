@@ -53,7 +53,7 @@ class QuorumHealthTest {
     }
 
     @Test
-    void votersAreProbedIfTheControllerPredatesTheCheck() {
+    void votersAreProbedIfNoControllerHasCheckedThem() {
         assertThat(QuorumHealth.of(quorum(3).build(), address -> address.port() != 3)
                         .live())
                 .containsOnly(1, 2);

@@ -112,7 +112,7 @@ class SiteCheckupTest {
     }
 
     @Test
-    void aClusterThatPredatesMirroringHasNoFindings() {
+    void aNodeWithoutMetadataHasNoFindings() {
         recorded.setSupported(false);
         assertThat(codes()).isEmpty();
     }

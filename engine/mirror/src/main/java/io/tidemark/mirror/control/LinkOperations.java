@@ -58,9 +58,6 @@ final class LinkOperations {
     /** Shorter than the other cluster waits for the response. */
     private static final String REACH_TIMEOUT_MS = "3000";
 
-    /** Longer than a waiting client retries one request by default. */
-    private static final long ABORT_NOTICE_MS = 300_000;
-
     private final TargetCluster target;
     private final LinkDescriptions descriptions;
     private final NameFences fences;
@@ -124,16 +121,8 @@ final class LinkOperations {
                 .toList();
     }
 
-    /** Release 0.2.0 ends its wait for a switchover with this request, and reports success for any link that is mirroring. */
     MirrorDescription describe(DescribeMirrorRequest request) {
-        MirrorDescription mirror = describe(request.getName());
-        MirrorLink link = mirror.getLink();
-        Links.require(
-                request.getKnowsAbort()
-                        || !link.getAborted()
-                        || target.broker().clock().wallMs() - link.getAbortedMs() >= ABORT_NOTICE_MS,
-                "the switchover was aborted, and writes stay on the source; for five minutes, only a client of release 0.3.0 or later can describe the mirror");
-        return withFindings(mirror);
+        return withFindings(describe(request.getName()));
     }
 
     private MirrorDescription withFindings(MirrorDescription mirror) {

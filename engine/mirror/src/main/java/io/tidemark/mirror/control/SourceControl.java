@@ -389,7 +389,7 @@ final class SourceControl implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Receipts are informational: a source that is too old or refuses them is still mirrored. */
+    /** Receipts are informational: a source that refuses them is still mirrored. */
     void record(List<BackupStatus> receipts) {
         try {
             admin.recordBackups(receipts);

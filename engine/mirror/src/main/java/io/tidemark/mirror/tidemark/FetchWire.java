@@ -24,7 +24,8 @@ public final class FetchWire {
     /** The request for a fetch, given the leader of each position. */
     public static FetchRequest request(SourceFetch fetch, List<SourceRoutes.Leader> leaders) {
         FetchRequest.Builder request = FetchRequest.newBuilder()
-                .setTransfer(true).setKnowsRetractions(true)
+                .setTransfer(true)
+                .setKnowsRetractions(true)
                 .setMaxBytes(fetch.maxBytes())
                 .setMaxWaitMs(fetch.maxWaitMs());
         for (int i = 0; i < leaders.size(); i++) {
@@ -86,10 +87,6 @@ public final class FetchWire {
     }
 
     private static SourceRead records(FetchedPartition read, String connection) {
-        if (!read.hasTransfer() && !read.getBatches().isEmpty()) {
-            return new SourceRead.Failed(
-                    SourceRead.Cause.UNAVAILABLE, "the source broker's version does not support mirroring; upgrade it");
-        }
         if (!read.hasTransfer()) {
             // The broker had no memory for the batches, and says nothing about itself.
             return new SourceRead.Failed(SourceRead.Cause.RESOLVING, "");

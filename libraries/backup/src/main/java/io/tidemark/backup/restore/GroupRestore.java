@@ -72,13 +72,11 @@ final class GroupRestore {
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
         List<PlanWarning> refusals = new ArrayList<>(plan.refusals());
         List<PlanWarning> warnings = new ArrayList<>(plan.findings());
-        ListGroupConfigsResponse present = admin == null || (groups.isEmpty() && configs.isEmpty())
-                ? ListGroupConfigsResponse.getDefaultInstance()
-                : admin.listGroupConfigs();
-        if (present.getSupported()) {
+        if (admin != null && !(groups.isEmpty() && configs.isEmpty())) {
+            ListGroupConfigsResponse present = admin.listGroupConfigs();
             Map<String, Map<String, String>> inForce = new TreeMap<>();
             Map<String, GroupListing> existing = new HashMap<>();
-            Objects.requireNonNull(admin).listGroups().forEach(group -> existing.put(group.getGroupId(), group));
+            admin.listGroups().forEach(group -> existing.put(group.getGroupId(), group));
             checkTypes(groups.keySet(), states.keySet(), existing, refusals);
             mention(
                     warnings,

@@ -29,7 +29,6 @@ final class PartitionCopy {
 
     private long logStartOffset;
     private final long approximateEndOffset;
-    private final boolean keepsProducerIds;
     private final Fingerprint actual = new Fingerprint();
 
     // These two belong to the hash threads until the last step has ended.
@@ -46,8 +45,7 @@ final class PartitionCopy {
     private long discardedFromOffset;
     private long filteredFromOffset = Long.MAX_VALUE;
 
-    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset, boolean keepsProducerIds) {
-        this.keepsProducerIds = keepsProducerIds;
+    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
         this.partition = partition;
         this.range = range;
         this.logStartOffset = range.startOffset();
@@ -113,14 +111,10 @@ final class PartitionCopy {
         Fingerprint.forContent(batch, expected::add);
     }
 
-    /**
-     * A batch that has lost its commit time or its sequence is a copy. Retractions select by its producer id. On a target without them it
-     * has none, as in release 0.4.0, whose interrupted restores can then be resumed.
-     */
-    private void setProducerId(ByteBuffer stored, ByteBuffer selected) {
+    /** A batch that has lost its commit time or its sequence is a copy. Retractions select by its producer id. */
+    private static void setProducerId(ByteBuffer stored, ByteBuffer selected) {
         if (RecordBatch.producerEpoch(selected) != RecordBatch.producerEpoch(stored)) {
-            long producerId = keepsProducerIds ? RecordBatch.producerId(stored) : RecordBatch.NO_PRODUCER_ID;
-            RecordBatch.setProducer(selected, producerId, (short) -1, -1);
+            RecordBatch.setProducer(selected, RecordBatch.producerId(stored), (short) -1, -1);
         }
     }
 

@@ -277,7 +277,7 @@ public final class Restore {
             Timeline timeline = backup.catalog().timeline(range.timelineId()).orElseThrow();
             TransferPartition partition =
                     new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
-            copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset(), retractions.isSupported()));
+            copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
         }
         // A resumed restore does not ask the tier again about what it has adopted.
         retractions.install(List.of(topic), targetIds);

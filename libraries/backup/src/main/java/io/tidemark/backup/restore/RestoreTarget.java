@@ -52,7 +52,7 @@ public interface RestoreTarget extends AutoCloseable {
         throw new UnsupportedOperationException("this target has no tiered storage");
     }
 
-    /** The retractions of all topics; not {@code supported} if the target cannot hide records. */
+    /** The retractions of all topics. */
     default ListRetractionsResponse retractions() {
         return ListRetractionsResponse.getDefaultInstance();
     }

@@ -2,7 +2,6 @@
 package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Successors;
@@ -60,7 +59,6 @@ final class RestoredRetractions {
     private Map<UUID, List<Retraction>> live = Map.of();
     private Map<UUID, TopicDescription> described = Map.of();
     private Successors successors = new Successors(List.of(), id -> Optional.empty());
-    private boolean isSupported;
 
     RestoredRetractions(
             RepositoryState state,
@@ -76,34 +74,24 @@ final class RestoredRetractions {
         this.inTier = inTier;
     }
 
-    /** Whether the target could hide records when it was last asked. */
-    boolean isSupported() {
-        return isSupported;
-    }
-
     private void refresh() {
         ListRetractionsResponse listed = target.retractions();
-        isSupported = listed.getSupported();
         live = listed.getRetractionsList().stream()
                 .collect(Collectors.groupingBy(row -> TopicIds.of(row.getTopicId())));
         successors = new Successors(listed.getRetractionsList(), id -> Optional.ofNullable(described.get(id)));
     }
 
-    /** The plan with a finding for each retraction that hides restored records, or with a refusal if the target cannot hide them. */
+    /** The plan with a finding for each retraction that hides restored records. */
     RestorePlan complete(RestorePlan plan, TargetState state) {
         described = state.topics().stream()
                 .collect(Collectors.toMap(topic -> TopicIds.of(topic.getTopicId()), topic -> topic));
         refresh();
         List<TopicPlan> topics = new ArrayList<>();
         List<PlanWarning> findings = new ArrayList<>(plan.findings());
-        List<PlanWarning> refusals = new ArrayList<>(plan.refusals());
         for (TopicPlan topic : plan.topics()) {
             List<Retraction> hiding =
                     topic.destination().action() == Destination.Action.DONE ? List.of() : hiding(of(topic));
             hiding.forEach(row -> findings.add(describe(topic, row)));
-            if (!hiding.isEmpty() && !isSupported) {
-                refusals.add(unsupported(topic));
-            }
             topics.add(hiding.isEmpty() ? topic : uncompacted(topic, state, findings));
         }
         findings.addAll(unknown(plan.pending()));
@@ -111,7 +99,7 @@ final class RestoredRetractions {
                 plan.timeMs(),
                 List.copyOf(topics),
                 plan.groups(),
-                refusals,
+                plan.refusals(),
                 findings,
                 plan.shareStates(),
                 plan.groupConfigs());
@@ -134,7 +122,7 @@ final class RestoredRetractions {
             }
             if (history.isActive() && readMs < catalog.listedMs() - STALLED_MS) {
                 stalled.add(topic.destination().name());
-            } else if (isSupported) {
+            } else {
                 unchecked.add(topic.destination().name());
                 knownMs = Math.min(knownMs, readMs);
             }
@@ -207,15 +195,6 @@ final class RestoredRetractions {
                         + "' shows them again.");
     }
 
-    private static PlanWarning unsupported(TopicPlan topic) {
-        return WarningCode.RETRACTIONS_UNSUPPORTED.of(
-                topic.sourceName(),
-                "Topic " + topic.sourceName()
-                        + " has retracted records, which this cluster would deliver, because it is"
-                        + " below feature level 12. Upgrade every node and run 'tidemark features upgrade', or restore a"
-                        + " time before those records.");
-    }
-
     /** Compaction would let a hidden record replace the visible value of its key. The original was not compacted when it was retracted. */
     private static TopicPlan uncompacted(TopicPlan topic, TargetState state, List<PlanWarning> findings) {
         String policy =
@@ -252,13 +231,8 @@ final class RestoredRetractions {
     void install(List<TopicPlan> topics, Map<UUID, ByteString> targetIds) {
         List<Retraction> missing = new ArrayList<>();
         for (TopicPlan topic : topics) {
-            List<Retraction> rows = of(topic);
-            if (isSupported) {
-                ByteString id = Objects.requireNonNull(targetIds.get(topic.sourceId()));
-                rows.forEach(row -> missing.add(row.toBuilder().setTopicId(id).build()));
-            } else if (!hiding(rows).isEmpty()) {
-                throw new BackupException(BackupException.Kind.REFUSED, List.of(unsupported(topic)), null);
-            }
+            ByteString id = Objects.requireNonNull(targetIds.get(topic.sourceId()));
+            of(topic).forEach(row -> missing.add(row.toBuilder().setTopicId(id).build()));
         }
         missing.removeIf(installed::contains);
         RetractionParts.batches(missing).forEach(target::copyRetractions);

@@ -49,7 +49,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -243,32 +242,18 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public Optional<List<Acl>> acls() {
-        return ifSupported(admin.security()::describeAcls);
+        return Optional.of(admin.security().describeAcls());
     }
 
     @Override
     public Optional<List<UserRecord>> users() {
-        return ifSupported(() -> {
-            export = admin.security().exportUsers(export);
-            return export.getUsersList();
-        });
+        export = admin.security().exportUsers(export);
+        return Optional.of(export.getUsersList());
     }
 
     @Override
     public Optional<List<Quota>> quotas() {
-        return ifSupported(admin.security()::describeAllQuotas);
-    }
-
-    private static <T> Optional<T> ifSupported(Supplier<T> request) {
-        try {
-            return Optional.of(request.get());
-        } catch (TidemarkException e) {
-            // Only a node that predates the request finds it invalid.
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return Optional.of(admin.security().describeAllQuotas());
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.AuthorizationMode;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
@@ -43,11 +42,8 @@ final class Exclusions {
                     admin.security().describeAllQuotas().stream()
                             .map(quota -> QuotaEntity.of(quota).toString()));
         } catch (TidemarkException failure) {
-            // Only a node that predates security finds the first request invalid.
-            if (failure.code() != ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                found.lines.add(WarningCode.EXCLUSIONS_UNKNOWN.of(
-                        "Failed to check what the backup leaves out: " + failure.getMessage()));
-            }
+            found.lines.add(WarningCode.EXCLUSIONS_UNKNOWN.of(
+                    "Failed to check what the backup leaves out: " + failure.getMessage()));
         }
         return found.lines;
     }

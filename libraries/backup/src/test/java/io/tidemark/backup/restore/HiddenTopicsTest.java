@@ -165,6 +165,8 @@ class HiddenTopicsTest implements BackupListener {
     private List<String> drillWarnings() {
         RestoreDrill drill = new RestoreDrill(source.repository(), new TargetModel());
         drill.run(RestoreOptions.defaults(), RestoreProgress.NONE);
-        return drill.warnings();
+        return drill.warnings().stream()
+                .filter(warning -> !warning.startsWith("The backup knows the retractions of"))
+                .toList();
     }
 }

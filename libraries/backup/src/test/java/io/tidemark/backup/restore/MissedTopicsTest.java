@@ -138,7 +138,7 @@ class MissedTopicsTest extends TransactionalSource {
                 .extracting(RestoreResult.Partition::endOffset)
                 .containsExactly(0L, 0L);
         assertThat(result.plan().groups()).containsOnlyKeys("workers");
-        assertThat(result.plan().warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(result.plan())).isEmpty();
         assertThat(restore(LATEST.withTime(beforeMs)).topics).hasSize(2);
     }
 

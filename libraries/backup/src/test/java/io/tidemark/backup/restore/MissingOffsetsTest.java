@@ -34,12 +34,12 @@ class MissingOffsetsTest {
         assertThat(offsets(plan(earlier)))
                 .containsExactly("audit orders-0 0", "audit orders-1 0", "billing orders-0 1", "billing orders-1 0");
         assertThat(plan(earlier).omissions()).isEmpty();
-        assertThat(plan(earlier).warnings())
+        assertThat(PlanNotes.warnings(plan(earlier)))
                 .filteredOn(text -> text.contains("billing"))
                 .singleElement()
                 .asString()
                 .contains("audit, billing", "oldest restored record");
-        assertThat(plan(RestoreOptions.defaults()).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(RestoreOptions.defaults()))).isEmpty();
     }
 
     @Test
@@ -68,7 +68,7 @@ class MissingOffsetsTest {
         source.backUp();
 
         assertThat(plan(earlier).omissions()).isEmpty();
-        assertThat(plan(earlier).warnings()).singleElement().asString().contains("billing", "orders-1");
+        assertThat(PlanNotes.warnings(plan(earlier))).singleElement().asString().contains("billing", "orders-1");
     }
 
     @Test
@@ -77,7 +77,8 @@ class MissingOffsetsTest {
         source.backUp();
 
         assertThat(plan(earlier.withRename("orders", "copy")).omissions()).isEmpty();
-        assertThat(plan(earlier.withScratchPrefix("drill.")).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(earlier.withScratchPrefix("drill."))))
+                .isEmpty();
         assertThat(plan(earlier.with(RestoreOptions.Flag.SKIP_GROUPS)).omissions())
                 .isEmpty();
         assertThat(offsets(plan(earlier.with(RestoreOptions.Flag.SKIP_GROUPS)))).isEmpty();

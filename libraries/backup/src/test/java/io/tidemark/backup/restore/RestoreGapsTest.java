@@ -167,13 +167,13 @@ class RestoreGapsTest extends TransactionalSource {
         debits.commit("audit", 0, 0);
         source.backUp();
 
-        assertThat(plan().warnings())
+        assertThat(PlanNotes.warnings(plan()))
                 .hasSize(3)
                 .anyMatch(text ->
                         text.contains("bank-totals-changelog by itself. If one of the groups bank uses at_least_once"))
                 .anyMatch(text -> text.contains("a table without a changelog, from rates,"))
                 .anyMatch(text -> text.startsWith("Readers of debits get every new record"));
-        assertThat(codes(plan().findings()))
+        assertThat(codes(PlanNotes.findings(plan())))
                 .containsExactlyInAnyOrder(
                         "STREAMS_STATE_REBUILT [bank, bank-totals-changelog]",
                         "STREAMS_TABLES_STALE [rates]",

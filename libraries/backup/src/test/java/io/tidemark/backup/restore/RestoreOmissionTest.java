@@ -84,8 +84,8 @@ class RestoreOmissionTest {
         RestorePlan plan = plan(LATEST);
 
         assertThat(plan.omissions()).isEmpty();
-        assertThat(plan.warnings()).singleElement().asString().contains("An earlier topic named orders");
-        long timeMs = Times.parseEpochMillis(plan.warnings().get(0).replaceAll(".*--to-time |\\.$", ""));
+        assertThat(PlanNotes.warnings(plan)).singleElement().asString().contains("An earlier topic named orders");
+        long timeMs = Times.parseEpochMillis(PlanNotes.warnings(plan).get(0).replaceAll(".*--to-time |\\.$", ""));
         assertThat(Restore.prepare(source.repository(), target, LATEST.withTime(timeMs))
                         .run()
                         .records())

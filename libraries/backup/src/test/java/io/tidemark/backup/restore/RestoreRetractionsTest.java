@@ -46,7 +46,7 @@ class RestoreRetractionsTest extends TransactionalSource {
     private static final int IMPORT_EPOCH = 99;
     private static final RestoreOptions LATEST = RestoreOptions.defaults();
 
-    private TargetModel target = newTarget();
+    private TargetModel target = new TargetModel();
     private int flags = ArrivalStamp.EXACT;
 
     RestoreRetractionsTest() {
@@ -357,22 +357,6 @@ class RestoreRetractionsTest extends TransactionalSource {
     }
 
     @Test
-    void aTargetThatCannotHideRecordsIsRefusedOnlyIfItWouldGetSome() {
-        long beforeMs = writePlain(0);
-        writePlain(1);
-        list(retraction(1, 2));
-        target.hasRetractions = false;
-        Restore restore = Restore.prepare(source.repository(), target, LATEST);
-
-        assertThat(restore.plan().refusals())
-                .extracting(PlanWarning::getCode)
-                .containsExactly("RETRACTIONS_UNSUPPORTED");
-        assertThatThrownBy(restore::run).hasMessageContaining("feature level 12");
-        Restore.prepare(source.repository(), target, LATEST.withTime(beforeMs)).run();
-        assertThat(visible()).containsExactly(0L);
-    }
-
-    @Test
     void aTopicWithHiddenRecordsIsNotCompacted() {
         writePlain(0);
         list(retraction(0, 1));
@@ -385,12 +369,6 @@ class RestoreRetractionsTest extends TransactionalSource {
         assertThat(plan.findings())
                 .extracting(PlanWarning::getCode)
                 .contains("RETRACTION_RESTORED", "RETRACTION_ENDS_COMPACTION");
-    }
-
-    private static TargetModel newTarget() {
-        TargetModel fresh = new TargetModel();
-        fresh.hasRetractions = true;
-        return fresh;
     }
 
     private Retraction retraction(long startOffset, long endOffset) {
@@ -425,7 +403,7 @@ class RestoreRetractionsTest extends TransactionalSource {
     }
 
     private List<Long> visibleAfter(RestoreOptions options) {
-        target = newTarget();
+        target = new TargetModel();
         Restore.prepare(source.repository(), target, options).run();
         return visible();
     }

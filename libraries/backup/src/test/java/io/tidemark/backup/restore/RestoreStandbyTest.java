@@ -26,32 +26,34 @@ class RestoreStandbyTest {
     void replacingAMirroredTopicNamesTheStandbyAndItsResync() {
         addMirrored("orders");
 
-        assertThat(plan(REPLACE).warnings())
+        assertThat(PlanNotes.warnings(plan(REPLACE)))
                 .singleElement()
                 .asString()
                 .contains("Cluster west", "orders", "'tidemark mirror resync dr --yes'");
         assertThat(plan(REPLACE).omissions()).isEmpty();
-        assertThat(plan(REPLACE.withRename("orders", "copy")).warnings()).isEmpty();
-        assertThat(plan(REPLACE.withScratchPrefix("drill.")).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(REPLACE.withRename("orders", "copy"))))
+                .isEmpty();
+        assertThat(PlanNotes.warnings(plan(REPLACE.withScratchPrefix("drill."))))
+                .isEmpty();
     }
 
     @Test
     void aTopicThatNoLinkCopiesGetsNoWarning() {
         target.add("orders", TopicState.TOPIC_STATE_WRITABLE);
 
-        assertThat(plan(REPLACE).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(REPLACE))).isEmpty();
 
         addMirrored("payments");
-        assertThat(plan(REPLACE).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(REPLACE))).isEmpty();
     }
 
     @Test
     void aDeletedTopicNeedsAResyncTooIfTheClusterHasAStandby() {
-        assertThat(plan(RestoreOptions.defaults()).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(RestoreOptions.defaults()))).isEmpty();
 
         addMirrored("payments");
 
-        assertThat(plan(RestoreOptions.defaults()).warnings())
+        assertThat(PlanNotes.warnings(plan(RestoreOptions.defaults())))
                 .singleElement()
                 .asString()
                 .contains("If another", "orders", "mirror resync");
@@ -67,7 +69,7 @@ class RestoreStandbyTest {
         target.add("jobs", TopicState.TOPIC_STATE_WRITABLE);
         addMirrored("orders");
 
-        assertThat(plan(REPLACE.withTime(lastMs)).warnings())
+        assertThat(PlanNotes.warnings(plan(REPLACE.withTime(lastMs))))
                 .anySatisfy(warning -> assertThat(warning).contains("If another", "jobs", "mirror resync"));
     }
 
@@ -83,7 +85,7 @@ class RestoreStandbyTest {
         addFenced("payments");
 
         assertThat(plan(REPLACE).problems()).isEmpty();
-        assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("read-only", "west/dr");
+        assertThat(PlanNotes.warnings(plan(REPLACE))).singleElement().asString().contains("read-only", "west/dr");
     }
 
     @Test
@@ -91,7 +93,7 @@ class RestoreStandbyTest {
         addFenced("payments.diverged.1");
         target.topic("payments.diverged.1").description().getStatusBuilder().setOwner(ReservedNames.DIVERGED_OWNER);
 
-        assertThat(plan(REPLACE).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(REPLACE))).isEmpty();
     }
 
     private void addMirrored(String name) {

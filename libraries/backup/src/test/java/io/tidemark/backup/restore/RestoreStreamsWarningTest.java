@@ -29,14 +29,16 @@ class RestoreStreamsWarningTest {
     void changelogsWithoutAGapGetOneWarningThatIsNoOmission() {
         RestorePlan plan = plan(ALL);
 
-        assertThat(plan.warnings()).singleElement().asString().contains("-changelog and 1 more", "state.dir");
+        assertThat(PlanNotes.warnings(plan)).singleElement().asString().contains("-changelog and 1 more", "state.dir");
         assertThat(plan.omissions()).isEmpty();
     }
 
     @Test
     void otherTopicsAndADrillNeedNoWarning() {
-        assertThat(plan(ALL.withTopics(Pattern.compile("payments"))).warnings()).isEmpty();
-        assertThat(plan(ALL.withScratchPrefix("restore-drill.")).warnings()).isEmpty();
+        assertThat(PlanNotes.warnings(plan(ALL.withTopics(Pattern.compile("payments")))))
+                .isEmpty();
+        assertThat(PlanNotes.warnings(plan(ALL.withScratchPrefix("restore-drill."))))
+                .isEmpty();
     }
 
     private RestorePlan plan(RestoreOptions options) {

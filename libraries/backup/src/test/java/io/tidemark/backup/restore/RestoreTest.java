@@ -221,7 +221,7 @@ class RestoreTest {
         source.backUp();
         orders.delete();
         source.backUp();
-        assertThat(restore(LATEST).plan().warnings())
+        assertThat(PlanNotes.warnings(restore(LATEST).plan()))
                 .singleElement()
                 .asString()
                 .contains("orders is not in the backup at");
@@ -246,9 +246,8 @@ class RestoreTest {
         source.shiftClock(100_000);
         orders.write(0, 1);
         source.backUp(BackupOptions.defaults().withTopics(Pattern.compile("orders")));
-        assertThat(restore(LATEST.withTopics(Pattern.compile("orders|stale")))
-                        .plan()
-                        .warnings())
+        assertThat(PlanNotes.warnings(restore(LATEST.withTopics(Pattern.compile("orders|stale")))
+                        .plan()))
                 .singleElement()
                 .asString()
                 .startsWith("Topic orders is backed up until");

@@ -57,7 +57,6 @@ class TargetModel implements RestoreTarget {
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
-    boolean hasRetractions;
     /** The end that a topic reports, given its name and its real end; -1 if it is offline. */
     ToLongBiFunction<String, Long> reportedEnd = (name, end) -> end;
 
@@ -130,7 +129,6 @@ class TargetModel implements RestoreTarget {
     @Override
     public ListRetractionsResponse retractions() {
         return ListRetractionsResponse.newBuilder()
-                .setSupported(hasRetractions)
                 .addAllRetractions(retractions)
                 .build();
     }

@@ -105,9 +105,8 @@ abstract class TransactionalSource {
     }
 
     List<String> warnings(RestoreOptions options) {
-        return Restore.prepare(source.repository(), new TargetModel(), options)
-                .plan()
-                .warnings();
+        return PlanNotes.warnings(
+                Restore.prepare(source.repository(), new TargetModel(), options).plan());
     }
 
     /** Runs a backup that stores what it can and then times out. */

@@ -128,7 +128,7 @@ public interface Admin extends AutoCloseable {
     /** Whether the node at this address responds within two seconds. */
     boolean answers(NodeAddress node);
 
-    /** One node's security settings and certificate expiry; empty if its software predates the call. Makes one attempt of two seconds. */
+    /** One node's security settings and certificate expiry; empty if the address does not serve the call. Makes one attempt of two seconds. */
     default Optional<DescribeNodeSecurityResponse> describeNodeSecurity(NodeAddress node) {
         return Optional.empty();
     }
@@ -217,7 +217,7 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this Admin does not support the balancer");
     }
 
-    /** Describes the balancer's settings, its moves and why others wait. Empty if the node predates the balancer. */
+    /** Describes the balancer's settings, its moves and why others wait. */
     default DescribeBalancerResponse describeBalancer() {
         return DescribeBalancerResponse.getDefaultInstance();
     }
@@ -268,7 +268,7 @@ public interface Admin extends AutoCloseable {
 
     /**
      * Like {@link #describeQuorum}, and has the active controller check which voters replicate the metadata log. The
-     * response's replication list is empty if there is no active controller or its software predates the check.
+     * response's replication list is empty if there is no active controller.
      */
     default DescribeQuorumResponse checkQuorum() {
         return describeQuorum();

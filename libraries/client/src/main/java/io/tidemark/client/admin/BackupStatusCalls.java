@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
 
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Question;
 import io.tidemark.v1.AdminServiceGrpc;
@@ -39,15 +38,7 @@ record BackupStatusCalls(AnyNodeCalls calls, int timeoutMs) {
                 AdminServiceGrpc.getDescribeBackupsMethod(),
                 DescribeBackupsRequest.getDefaultInstance(),
                 response -> ErrorCode.ERROR_CODE_UNSPECIFIED);
-        try {
-            return calls.ask(question, timeoutMs).value();
-        } catch (TidemarkException e) {
-            // The request has no fields, so only a node that predates the RPC finds it invalid.
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                return DescribeBackupsResponse.getDefaultInstance();
-            }
-            throw e;
-        }
+        return calls.ask(question, timeoutMs).value();
     }
 
     String changeDrill(ChangeDrillRequest step) {

@@ -38,14 +38,14 @@ public interface GroupAdmin extends AutoCloseable {
     }
 
     /**
-     * Whether {@link #listGroups} leaves out a group with members because the caller may not describe it. Brokers reveal this from
-     * release 0.3.0, and only to a caller that may describe the cluster.
+     * Whether {@link #listGroups} leaves out a group with members because the caller may not describe it. Brokers reveal this
+     * only to a caller that may describe the cluster.
      */
     default boolean hidesActiveGroups() {
         throw new UnsupportedOperationException("this implementation cannot detect hidden groups");
     }
 
-    /** As {@link #hidesActiveGroups}, for groups without members too. Brokers of release 0.3.0 reveal only those with members. */
+    /** As {@link #hidesActiveGroups}, for groups without members too. */
     default boolean hidesGroups() {
         return hidesActiveGroups();
     }
@@ -72,7 +72,7 @@ public interface GroupAdmin extends AutoCloseable {
 
     /**
      * The configs, topics and ACLs that keep dead letters waiting. The group need not exist or be in use. Fails if a broker does not
-     * respond. Brokers up to release 0.4.0 report none.
+     * respond.
      *
      * @param groupId empty for all groups
      */
@@ -118,7 +118,7 @@ public interface GroupAdmin extends AutoCloseable {
         throw new UnsupportedOperationException("this implementation has no group configs");
     }
 
-    /** The configs that are set on groups. Brokers up to release 0.3.0 have none. */
+    /** The configs that are set on groups. */
     default ListGroupConfigsResponse listGroupConfigs() {
         return ListGroupConfigsResponse.getDefaultInstance();
     }

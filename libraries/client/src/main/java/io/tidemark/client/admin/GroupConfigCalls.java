@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
 
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Question;
 import io.tidemark.v1.AdminServiceGrpc;
@@ -10,7 +9,6 @@ import io.tidemark.v1.AlterGroupConfigsResponse;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DescribeGroupConfigsRequest;
 import io.tidemark.v1.DescribeGroupConfigsResponse;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListGroupConfigsRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import java.util.List;
@@ -53,16 +51,8 @@ record GroupConfigCalls(AnyNodeCalls calls, int timeoutMs) {
                 AdminServiceGrpc.getListGroupConfigsMethod(),
                 ListGroupConfigsRequest.getDefaultInstance(),
                 ListGroupConfigsResponse::getError);
-        try {
-            ListGroupConfigsResponse response = calls.ask(question, timeoutMs).value();
-            AdminErrors.check(what, response.getError(), response.getErrorMessage());
-            return response;
-        } catch (TidemarkException e) {
-            // The request has no fields, so only a node that predates the RPC finds it invalid.
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                return ListGroupConfigsResponse.getDefaultInstance();
-            }
-            throw e;
-        }
+        ListGroupConfigsResponse response = calls.ask(question, timeoutMs).value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        return response;
     }
 }

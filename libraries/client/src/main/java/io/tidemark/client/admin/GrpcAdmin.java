@@ -2,7 +2,6 @@
 package io.tidemark.client.admin;
 
 import io.grpc.MethodDescriptor;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Answer;
@@ -306,20 +305,12 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public DescribeBalancerResponse describeBalancer() {
-        try {
-            return ask(
-                            "describe the balancer",
-                            AdminServiceGrpc.getDescribeBalancerMethod(),
-                            DescribeBalancerRequest.getDefaultInstance(),
-                            answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
-                    .value();
-        } catch (TidemarkException e) {
-            // The request has no fields, so only a node that predates the RPC finds it invalid.
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                return DescribeBalancerResponse.getDefaultInstance();
-            }
-            throw e;
-        }
+        return ask(
+                        "describe the balancer",
+                        AdminServiceGrpc.getDescribeBalancerMethod(),
+                        DescribeBalancerRequest.getDefaultInstance(),
+                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
+                .value();
     }
 
     @Override

@@ -44,7 +44,7 @@ final class OlderClusters {
         }
     }
 
-    static TidemarkException refusal(String what) {
+    private static TidemarkException refusal(String what) {
         return new TidemarkException(
                 ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
                 what + ": the cluster is below feature level 12, which this release needs; upgrade the cluster, or use"

@@ -57,6 +57,7 @@ public final class RetractionClient implements AutoCloseable {
 
     /** All pages in one response, with the lowest of their indices. */
     public ListRetractionsResponse list(ListRetractionsRequest request) {
+        refuseOlderCluster("list retractions");
         ListRetractionsResponse.Builder all = page(request).toBuilder();
         while (!all.getNextPage().isEmpty()) {
             ListRetractionsResponse next =
@@ -69,26 +70,15 @@ public final class RetractionClient implements AutoCloseable {
     }
 
     private ListRetractionsResponse page(ListRetractionsRequest request) {
-        ListRetractionsResponse response;
-        try {
-            response = calls.ask(
-                            new Question<>(
-                                    "list retractions",
-                                    AdminServiceGrpc.getListRetractionsMethod(),
-                                    request,
-                                    ListRetractionsResponse::getError),
-                            timeoutMs)
-                    .value();
-        } catch (TidemarkException e) {
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                refuseOlderCluster("list retractions");
-            }
-            throw e;
-        }
-        require(response.getError(), "list retractions: " + response.getErrorMessage());
-        if (!response.getSupported()) {
-            throw OlderClusters.refusal("list retractions");
-        }
+        ListRetractionsResponse response = calls.ask(
+                        new Question<>(
+                                "list retractions",
+                                AdminServiceGrpc.getListRetractionsMethod(),
+                                request,
+                                ListRetractionsResponse::getError),
+                        timeoutMs)
+                .value();
+        AdminErrors.check("list retractions", response.getError(), response.getErrorMessage());
         return response;
     }
 

@@ -62,7 +62,6 @@ public final class SecurityAdmin {
 
     /**
      * Whether a broker would let this client do each of up to 1,000 things; see {@code WhoAmIRequest.checks}. Changes nothing.
-     * Release 0.3.0 and earlier cannot check, and the result is then empty.
      */
     public List<Boolean> checkPermissions(List<Acl> checks) {
         return read(

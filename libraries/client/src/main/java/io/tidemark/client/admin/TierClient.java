@@ -54,24 +54,15 @@ public final class TierClient implements AutoCloseable {
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
     }
 
-    /** The default value for a broker that predates tiered storage. */
     public DescribeTierResponse describe() {
-        try {
-            return calls.ask(
-                            new Question<>(
-                                    "describe tiered storage",
-                                    TierServiceGrpc.getDescribeTierMethod(),
-                                    DescribeTierRequest.getDefaultInstance(),
-                                    response -> ErrorCode.ERROR_CODE_UNSPECIFIED),
-                            timeoutMs)
-                    .value();
-        } catch (TidemarkException e) {
-            // The request has no fields, so only a node that predates the RPC finds it invalid.
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                return DescribeTierResponse.getDefaultInstance();
-            }
-            throw e;
-        }
+        return calls.ask(
+                        new Question<>(
+                                "describe tiered storage",
+                                TierServiceGrpc.getDescribeTierMethod(),
+                                DescribeTierRequest.getDefaultInstance(),
+                                response -> ErrorCode.ERROR_CODE_UNSPECIFIED),
+                        timeoutMs)
+                .value();
     }
 
     public List<TierTopic> listTopics() {

@@ -141,11 +141,10 @@ final class TopicCalls {
                         request,
                         ListTopicsResponse::getError)
                 .value();
-        return response.hasLifetimes() ? response.getLifetimes() : UNRECORDED;
+        return response.getLifetimes();
     }
 
     ClusterHistory describeHistory(HistoryPosition since) {
-        // A node that predates the history then lists no topics either.
         ListTopicsRequest request = ListTopicsRequest.newBuilder()
                 .setHistorySince(since)
                 .setLifetimesSinceMs(Long.MAX_VALUE)

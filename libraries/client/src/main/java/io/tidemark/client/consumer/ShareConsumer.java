@@ -61,7 +61,7 @@ public interface ShareConsumer extends AutoCloseable {
 
     /**
      * Releases a record that the application has not started to process, as when it stops in the middle of a poll's records. Unlike
-     * {@link Acknowledgement#RELEASE}, that delivery does not count towards the limit, except on a broker of release 0.4.0. Otherwise
+     * {@link Acknowledgement#RELEASE}, that delivery does not count towards the limit. Otherwise
      * it is a verdict like those of {@link #acknowledge}.
      */
     default void giveBack(ShareRecord record) {

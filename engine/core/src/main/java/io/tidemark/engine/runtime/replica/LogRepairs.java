@@ -66,7 +66,7 @@ public final class LogRepairs {
 
     /** Asks other brokers for their batches. */
     public interface Peers {
-        /** Blocks for a limited time. Empty if the broker did not respond. One that predates the request counts as intact. */
+        /** Blocks for a limited time. Empty if the broker did not respond. */
         Optional<Copy> read(BrokerImage broker, PartitionKey key, Range range);
     }
 

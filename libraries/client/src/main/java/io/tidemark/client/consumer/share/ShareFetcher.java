@@ -101,7 +101,7 @@ public final class ShareFetcher<R> {
         NodeAddress next = isAcquiring(nowMs) ? null : nextInTurn(wanted.keySet(), nowMs);
         sessions.forEach((node, session) -> {
             Set<AssignedPartition> partitions = wanted.getOrDefault(node, Set.of());
-            if (!session.mayHaveRecords(nowMs)) {
+            if (!session.mayHaveRecords()) {
                 session.watch(partitions, nowMs);
             } else if (hasTurn(node, next)) {
                 session.acquire(partitions, nowMs);
@@ -134,7 +134,7 @@ public final class ShareFetcher<R> {
         return sessions.entrySet().stream()
                 .filter(each ->
                         leaders.contains(each.getKey()) && !each.getValue().isLate(nowMs))
-                .filter(each -> each.getValue().mayHaveRecords(nowMs)
+                .filter(each -> each.getValue().mayHaveRecords()
                         || !(hasDelivered || each.getValue().hasResponded()))
                 .min(Comparator.comparingLong(each -> each.getValue().turn))
                 .map(Map.Entry::getKey)

@@ -44,8 +44,11 @@ final class ShareSession<R> {
     /** Enough to load the group's state. The other leaders may be waiting for this one's turn. */
     private static final int OPENING_WAIT_MS = 250;
 
-    /** How often an idle broker is asked that cannot wait without acquiring. */
-    private static final int PROBE_MS = 200;
+    private static final CallFault OLDER_BROKER = new CallFault(
+            ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+            "is older than release 0.5.0, which this share consumer needs; upgrade the cluster, or use the client of its release",
+            false,
+            false);
 
     /** The leader with the lowest value has waited longest. */
     long turn;
@@ -63,10 +66,9 @@ final class ShareSession<R> {
     private int epoch;
     private boolean isEnded;
     private boolean hasResponded;
-    private boolean supportsUnseen;
 
-    /** From this time on, the broker may have records to acquire. */
-    private long recordsDueMs = Long.MAX_VALUE;
+    /** Whether the broker has reported records to acquire. */
+    private boolean hasRecords;
 
     private long keepReadyUntilMs;
 
@@ -121,8 +123,8 @@ final class ShareSession<R> {
         return exchange != null && exchange.acquires();
     }
 
-    boolean mayHaveRecords(long nowMs) {
-        return nowMs >= recordsDueMs;
+    boolean mayHaveRecords() {
+        return hasRecords;
     }
 
     /** Whether a verdict has no outcome yet. */
@@ -148,28 +150,20 @@ final class ShareSession<R> {
         for (Iterator<ShareDelivery<R>> records = ready.iterator(); records.hasNext(); ) {
             ShareDelivery<R> record = records.next();
             boolean isExpired = record.lockedUntilMs <= nowMs;
-            if (isExpired
-                    || !isWanted.test(record.partition.name().topic())
-                    || (canGiveBack() && nowMs >= keepReadyUntilMs)) {
+            if (isExpired || !isWanted.test(record.partition.name().topic()) || nowMs >= keepReadyUntilMs) {
                 records.remove();
-                if (isExpired || !canGiveBack()) {
+                if (isExpired) {
                     counted.add(record);
                 } else {
-                    unsent.add(record.partition, record.offset(), unseen(), null);
+                    unsent.add(
+                            record.partition,
+                            record.offset(),
+                            ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN,
+                            null);
                 }
             }
         }
-        owner.failures().onUnseenLost(counted, canGiveBack() ? "their locks have expired" : node + " needs an upgrade");
-    }
-
-    private boolean canGiveBack() {
-        return supportsUnseen;
-    }
-
-    private ShareAcknowledgeType unseen() {
-        return canGiveBack()
-                ? ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN
-                : ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RELEASE;
+        owner.failures().onUnseenLost(counted, "their locks have expired");
     }
 
     void acknowledge(ShareDelivery<R> record, ShareAcknowledgeType type) {
@@ -181,8 +175,7 @@ final class ShareSession<R> {
                             "the session with " + node + " has ended",
                             Outcome.NOT_WRITTEN);
         } else {
-            boolean isUnseen = type == ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN;
-            unsent.add(record.partition, record.offset(), isUnseen ? unseen() : type, record);
+            unsent.add(record.partition, record.offset(), type, record);
         }
     }
 
@@ -199,7 +192,7 @@ final class ShareSession<R> {
         if (!hasResponded) {
             request.setMaxWaitMs(Math.min(request.getMaxWaitMs(), OPENING_WAIT_MS));
         }
-        send(request, hasResponded && !supportsUnseen ? Set.of() : wanted, nowMs);
+        send(request, wanted, nowMs);
     }
 
     void sendVerdicts(long nowMs) {
@@ -320,9 +313,12 @@ final class ShareSession<R> {
             end(response.getError(), response.getErrorMessage(), Outcome.NOT_WRITTEN);
             return Progress.FAILED;
         }
+        if (!response.getSupportsUnseen()) {
+            onFault(OLDER_BROKER);
+            return Progress.FAILED;
+        }
         exchange = null;
         hasResponded = true;
-        supportsUnseen = response.getSupportsUnseen();
         Map<List<Object>, AssignedPartition> known = new HashMap<>();
         Stream.concat(fetched.stream(), verdicts.partitions().stream())
                 .forEach(each -> known.put(List.of(each.topicId(), each.name().partition()), each));
@@ -347,22 +343,14 @@ final class ShareSession<R> {
             end(ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND, "the consumer is closed", Outcome.NOT_WRITTEN);
         }
         if (!ended.request().getOnlyAcknowledge()) {
-            onFetchEnded(arrival, ended.acquires());
+            keepReadyUntilMs = arrival.timeMs() + response.getLockDurationMs() / 4;
+            hasRecords = response.getHasRecords();
         }
         // A partition whose reads fail still has records.
         if (ended.request().getOnlyWait() && response.getHasRecords()) {
             return Progress.NONE;
         }
         return isFine || !ready.isEmpty() ? Progress.SUCCEEDED : Progress.FAILED;
-    }
-
-    private void onFetchEnded(Arrival arrival, boolean wasAcquiring) {
-        keepReadyUntilMs = arrival.timeMs() + arrival.response().getLockDurationMs() / 4;
-        if (supportsUnseen) {
-            recordsDueMs = arrival.response().getHasRecords() ? Long.MIN_VALUE : Long.MAX_VALUE;
-        } else {
-            recordsDueMs = arrival.timeMs() + (wasAcquiring && ready.isEmpty() ? PROBE_MS : 0);
-        }
     }
 
     private void onAcknowledged(
@@ -428,7 +416,7 @@ final class ShareSession<R> {
 
     private void giveBack(AssignedPartition partition, long firstOffset, long endOffset) {
         for (long offset = firstOffset; offset < endOffset; offset++) {
-            unsent.add(partition, offset, unseen(), null);
+            unsent.add(partition, offset, ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN, null);
         }
     }
 

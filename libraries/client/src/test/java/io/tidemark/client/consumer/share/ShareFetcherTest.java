@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.consumer.share;
 
-import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RELEASE;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TopicPartition;
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
@@ -94,20 +93,13 @@ class ShareFetcherTest {
     }
 
     @Test
-    void olderBrokersAreReadInTurnAndGetOnlyVerdictsThatTheyKnow() {
+    void aBrokerThatWouldCountUnseenRecordsIsRefused() {
         isUpgraded = false;
-        startAcquiring();
-        respond();
-        ShareDelivery<ConsumerRecord> first = Objects.requireNonNull(poll()).get(0);
-
-        fetcher.acknowledge(first, SHARE_ACKNOWLEDGE_TYPE_UNSEEN);
+        fetcher.subscribe(List.of("jobs"));
         poll();
-
-        assertThat(sentVerdicts()).containsExactly(SHARE_ACKNOWLEDGE_TYPE_RELEASE);
         respond();
-        assertThat(poll())
-                .singleElement()
-                .matches(job -> job.record().partition() != first.record().partition());
+
+        assertThatThrownBy(this::poll).hasMessageContaining("older than release 0.5.0");
     }
 
     private void startAcquiring() {
