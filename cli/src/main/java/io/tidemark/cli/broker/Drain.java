@@ -8,6 +8,7 @@ import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.ErrorMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,7 @@ final class Drain {
             if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
                 refusals.accept("partition " + moves.get(i).getTopic() + "-"
                         + moves.get(i).getPartition() + " cannot be moved: "
-                        + error.name().replace("ERROR_CODE_", ""));
+                        + ErrorMessages.of(error));
             }
         }
     }

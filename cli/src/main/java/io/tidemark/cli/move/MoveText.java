@@ -7,6 +7,7 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.wire.ErrorMessages;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ public final class MoveText {
             case ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE ->
                 "too few of the remaining replicas are in sync; wait for them to catch up";
             case ERROR_CODE_INVALID_REQUEST -> "the throttle must be at least 1 byte per second";
-            default -> error.name();
+            default -> ErrorMessages.of(error);
         };
     }
 

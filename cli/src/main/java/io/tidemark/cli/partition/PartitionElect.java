@@ -14,6 +14,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,7 +127,7 @@ final class PartitionElect implements Callable<Integer> {
             case ERROR_CODE_ELECTION_NOT_NEEDED -> "nothing to do";
             case ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION -> "there is no such partition";
             case ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE -> "unchanged: the replica to elect is down or not eligible";
-            default -> outcome.getError().name();
+            default -> ErrorMessages.of(outcome.getError());
         };
     }
 }

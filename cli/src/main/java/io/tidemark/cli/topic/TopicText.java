@@ -10,6 +10,7 @@ import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.ErrorMessages;
 import io.tidemark.wire.TopicStates;
 import java.util.List;
 import java.util.Map;
@@ -101,8 +102,8 @@ public final class TopicText {
             throw CommandException.failed("there is no topic " + topic.getName() + ": see 'tidemark topic list'");
         }
         if (topic.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            throw CommandException.failed("cannot describe topic " + topic.getName() + ": "
-                    + topic.getError().name().replace("ERROR_CODE_", ""));
+            throw CommandException.failed(
+                    "cannot describe topic " + topic.getName() + ": " + ErrorMessages.of(topic.getError()));
         }
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.ErrorMessages;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
@@ -38,8 +39,7 @@ final class Commands {
     static void submit(BrokerContext broker, ClusterCommand command) throws InterruptedException {
         CommandAnswer answer = await(broker.admin().submit(command));
         if (!answer.isOk()) {
-            throw new Refused(
-                    answer.error(), answer.message().isEmpty() ? answer.error().name() : answer.message());
+            throw new Refused(answer.error(), ErrorMessages.of(answer.error(), answer.message()));
         }
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.control.SafeStops;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.VoterReplication;
+import io.tidemark.wire.ErrorMessages;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -94,7 +95,7 @@ final class StopPermission {
         return switch (answer.error()) {
             // No partition depends on a broker that has lost its registration.
             case ERROR_CODE_UNSPECIFIED, ERROR_CODE_STALE_BROKER_EPOCH, ERROR_CODE_BROKER_NOT_REGISTERED -> "";
-            default -> answer.message().isEmpty() ? answer.error().name() : answer.message();
+            default -> ErrorMessages.of(answer.error(), answer.message());
         };
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.ErrorMessages;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the engine's errors to and from protocol error codes. A new error does not compile until it is mapped. */
@@ -50,9 +51,14 @@ final class ErrorCodes {
         return ReplicaError.NOT_LEADER_OR_FOLLOWER;
     }
 
+    /** The name without its prefix, for programs. */
+    static String nameOf(ErrorCode code) {
+        return code.name().substring("ERROR_CODE_".length());
+    }
+
     /** One line for people. */
     static String describe(ErrorCode code, boolean appended) {
-        String name = code.name().substring("ERROR_CODE_".length());
+        String name = nameOf(code);
         if (code == ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE) {
             return name + ": the topic is read-only, a mirror or being restored; describe it to see its state";
         }
@@ -80,6 +86,8 @@ final class ErrorCodes {
             return name + ": the leader's disk is full and " + (appended ? "some records may be" : "nothing was")
                     + " written; trim or delete a topic, lower its retention, or grow the volume. If the disk has space, the leader is out of file descriptors; see its log";
         }
-        return appended ? name + ": the records are in the leader's log, their outcome is unknown" : name;
+        return appended
+                ? name + ": the records are in the leader's log, their outcome is unknown"
+                : ErrorMessages.of(code);
     }
 }

@@ -15,6 +15,6 @@ public interface Responder<T> {
 
     /** As {@link #fail(String, Refusal)}, with the name of the error as the reason. */
     default void fail(Refusal refusal) {
-        fail(ErrorCodes.describe(refusal.error(), false), refusal);
+        fail(ErrorCodes.nameOf(refusal.error()), refusal);
     }
 }

@@ -44,7 +44,7 @@ class ProduceRequestsTest {
                             SteppedBroker.peer(peer),
                             SteppedBroker.write(0, Compression.NONE, 1, 600_000),
                             () -> {},
-                            response -> outcomes.add(peer + " " + ErrorCodes.describe(response.getError(), false)));
+                            response -> outcomes.add(peer + " " + ErrorCodes.nameOf(response.getError())));
         }
         broker.run();
 

@@ -4,6 +4,7 @@ package io.tidemark.client.admin;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.ErrorMessages;
 
 /** Turns error codes in responses into exceptions, with a default message if the response has none. */
 final class AdminErrors {
@@ -25,7 +26,7 @@ final class AdminErrors {
             case ERROR_CODE_INVALID_PARTITIONS -> "the number of partitions must be from 1 to 10000";
             case ERROR_CODE_INVALID_REPLICATION_FACTOR -> "the replication factor exceeds the number of brokers";
             case ERROR_CODE_NOT_AUTHORIZED -> "not authorized; grant access with 'tidemark acl add'";
-            default -> error.name();
+            default -> ErrorMessages.of(error);
         };
     }
 }

@@ -23,6 +23,7 @@ import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.ListRetractionsResponse;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -165,7 +166,8 @@ public final class RetractionClient implements AutoCloseable {
         if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             boolean mayApply =
                     error == ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE || error == ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
-            throw new TidemarkException(error, message, mayApply ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
+            throw new TidemarkException(
+                    error, ErrorMessages.of(error, message), mayApply ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
         }
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.wire.ErrorMessages;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -68,7 +69,7 @@ final class ShareOffsetCalls {
 
     private static void check(String what, ErrorCode error, String message, Outcome outcome) {
         if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            throw new TidemarkException(error, what + ": " + (message.isEmpty() ? error.name() : message), outcome);
+            throw new TidemarkException(error, what + ": " + ErrorMessages.of(error, message), outcome);
         }
     }
 }

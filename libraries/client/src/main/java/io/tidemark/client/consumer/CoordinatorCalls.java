@@ -21,6 +21,7 @@ import io.tidemark.v1.FindTransactionCoordinatorRequest;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TransactionServiceGrpc;
+import io.tidemark.wire.ErrorMessages;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -174,7 +175,7 @@ public final class CoordinatorCalls {
                 isUnsure |= isTransaction
                         || (code != ErrorCode.ERROR_CODE_COORDINATOR_LOADING
                                 && code != ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE);
-                problem = code.name();
+                problem = ErrorMessages.of(code);
             } catch (ExecutionException failed) {
                 CallFault fault = CallFault.of(failed);
                 if (!fault.isRetriable()) {
@@ -235,7 +236,9 @@ public final class CoordinatorCalls {
             FindCoordinatorResponse answer = anyNode.ask(search, timeoutMs).value();
             if (endsSearch(answer.getError())) {
                 throw new TidemarkException(
-                        answer.getError(), subject + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN);
+                        answer.getError(),
+                        subject + ": " + ErrorMessages.of(answer.getError(), answer.getErrorMessage()),
+                        Outcome.NOT_WRITTEN);
             }
             known = Coordinator.of(answer.getCoordinator());
             coordinator = known;
@@ -244,7 +247,8 @@ public final class CoordinatorCalls {
             if (known == null && leftMs <= 0) {
                 throw new TidemarkException(
                         ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE,
-                        subject + " has no coordinator: " + answer.getErrorMessage(),
+                        subject + " has no coordinator: "
+                                + ErrorMessages.of(answer.getError(), answer.getErrorMessage()),
                         Outcome.NOT_WRITTEN);
             }
             if (known == null) {

@@ -13,6 +13,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.LogFork;
+import io.tidemark.wire.ErrorMessages;
 import io.tidemark.wire.FieldBytes;
 import io.tidemark.wire.LogForks;
 import java.util.List;
@@ -213,7 +214,9 @@ final class FetchDecisions {
                     state.pause(nowMs + DENIED_MS);
                 }
                 state.fail(new TidemarkException(
-                        answer.getError(), state.partition + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN));
+                        answer.getError(),
+                        state.partition + ": " + ErrorMessages.of(answer.getError(), answer.getErrorMessage()),
+                        Outcome.NOT_WRITTEN));
             }
         }
     }

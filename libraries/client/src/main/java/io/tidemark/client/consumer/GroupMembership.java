@@ -15,6 +15,7 @@ import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.LeaveGroupRequest;
 import io.tidemark.v1.LeaveGroupResponse;
 import io.tidemark.v1.TopicPartitions;
+import io.tidemark.wire.ErrorMessages;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -370,7 +371,10 @@ final class GroupMembership implements AutoCloseable {
         } else {
             synchronized (this) {
                 failure = new TidemarkException(
-                        error, "group " + settings.groupId() + ": " + answer.getErrorMessage(), Outcome.NOT_WRITTEN);
+                        error,
+                        "group " + settings.groupId() + ": "
+                                + ErrorMessages.of(answer.getError(), answer.getErrorMessage()),
+                        Outcome.NOT_WRITTEN);
             }
             startIncarnation();
             pause(intervalMs);

@@ -17,6 +17,7 @@ import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
 import io.tidemark.v1.TopicPartitions;
+import io.tidemark.wire.ErrorMessages;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -168,7 +169,7 @@ public final class GroupOffsets {
 
     private static void check(String what, ErrorCode error, String message, Outcome outcome) {
         if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            String reason = message.isEmpty() ? error.name() : message;
+            String reason = ErrorMessages.of(error, message);
             throw new TidemarkException(error, what + ": " + reason, outcome);
         }
     }

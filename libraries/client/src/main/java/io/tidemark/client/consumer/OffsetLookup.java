@@ -24,6 +24,7 @@ import io.tidemark.v1.ListOffsetsRequest;
 import io.tidemark.v1.ListOffsetsResponse;
 import io.tidemark.v1.ListedOffset;
 import io.tidemark.v1.OffsetSpec;
+import io.tidemark.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -243,7 +244,7 @@ final class OffsetLookup {
             found.put(partition, answer.getOffset());
             return;
         }
-        lastProblem = answer.getErrorMessage().isEmpty() ? answer.getError().name() : answer.getErrorMessage();
+        lastProblem = ErrorMessages.of(answer.getError(), answer.getErrorMessage());
         if (verdict == FetchVerdict.FINAL) {
             throw new TidemarkException(answer.getError(), partition + ": " + lastProblem, Outcome.NOT_WRITTEN);
         }

@@ -16,6 +16,7 @@ import io.tidemark.v1.ShareHeartbeatRequest;
 import io.tidemark.v1.ShareHeartbeatResponse;
 import io.tidemark.v1.ShareServiceGrpc;
 import io.tidemark.v1.TopicPartitions;
+import io.tidemark.wire.ErrorMessages;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -145,7 +146,8 @@ final class ShareMember {
             }
             fail(new TidemarkException(
                     response.getError(),
-                    "join share group " + identity.getGroupId() + ": " + response.getErrorMessage(),
+                    "join share group " + identity.getGroupId() + ": "
+                            + ErrorMessages.of(response.getError(), response.getErrorMessage()),
                     Outcome.NOT_WRITTEN));
         } catch (TidemarkException e) {
             if (ShareFailures.isPermanent(e.code())) {

@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.ErrorMessages;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -89,7 +90,7 @@ public final class AnyNodeCalls {
                         return new Answer<>(value, isUnsure);
                     }
                     rejections.onResponse();
-                    last = new CallFault(error, node + " returned " + error, true, false);
+                    last = new CallFault(error, node + " returned " + ErrorMessages.of(error), true, false);
                     isUnsure = true;
                 } catch (ExecutionException e) {
                     CallFault fault = onFailure(node, question.what(), CallFault.of(e), isUnsure);

@@ -15,6 +15,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.InitProducerIdRequest;
 import io.tidemark.v1.InitProducerIdResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
+import io.tidemark.wire.ErrorMessages;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -94,6 +95,6 @@ final class ProducerIdSource {
     }
 
     private static String describe(@Nullable InitProducerIdResponse answer) {
-        return answer == null ? "no response" : answer.getError() + " " + answer.getErrorMessage();
+        return answer == null ? "no response" : ErrorMessages.of(answer.getError(), answer.getErrorMessage());
     }
 }

@@ -26,6 +26,7 @@ import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
 import io.tidemark.v1.ProducerEpoch;
 import io.tidemark.v1.TransactionServiceGrpc;
+import io.tidemark.wire.ErrorMessages;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +154,7 @@ final class TransactionCalls {
 
     private static void check(String what, ErrorCode error, String message, Outcome outcome) {
         if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            throw new TidemarkException(error, what + ": " + (message.isEmpty() ? error.name() : message), outcome);
+            throw new TidemarkException(error, what + ": " + ErrorMessages.of(error, message), outcome);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.tidemark.client.producer;
 
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceResponse;
+import io.tidemark.wire.ErrorMessages;
 
 /**
  * An answer to an attempt.
@@ -27,6 +28,6 @@ record WriteReply(ErrorCode error, String message, boolean isAppended, WrittenAt
 
     /** A description of the error. */
     String reason() {
-        return message.isEmpty() ? error.name() : message;
+        return ErrorMessages.of(error, message);
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.Backoff;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportResponse;
+import io.tidemark.wire.ErrorMessages;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -102,7 +103,10 @@ final class ImportQueue {
         if (!prepareRetry(head, response, nowMs)) {
             fail(response.getError(), response.getErrorMessage());
         } else if (nowMs - failingSinceMs >= timeoutMs) {
-            fail(response.getError(), "no progress in " + timeoutMs + " ms: " + response.getErrorMessage());
+            fail(
+                    response.getError(),
+                    "no progress in " + timeoutMs + " ms: "
+                            + ErrorMessages.of(response.getError(), response.getErrorMessage()));
         } else {
             backoff.onFailure(nowMs);
         }

@@ -2,6 +2,7 @@
 package io.tidemark.client.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +18,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicListing;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -116,6 +118,18 @@ class GrpcAdminTest {
 
         assertThat(admin.createTopic("orders", 2, 0, Map.of()).getPartitionsCount())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void anErrorWithoutAMessageGetsItsCauseAndRemedy() {
+        ErrorCode[] errors = new ErrorCode[1_000];
+        Arrays.fill(errors, ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE);
+        cluster.failCommands(errors);
+
+        try (Admin impatient = Admin.create(cluster.config().with("default.api.timeout.ms", "2000"))) {
+            assertThatThrownBy(() -> impatient.createTopic("orders", 2, 0, Map.of()))
+                    .hasMessageContainingAll("no leader", "tidemark quorum describe");
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.wire.ErrorMessages;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,8 +41,8 @@ public final class ShareFailures {
         if (records.isEmpty()) {
             return;
         }
-        String text = "acknowledge " + records.get(0) + " in share group " + groupId + ": "
-                + (reason.isEmpty() ? error.name() : reason);
+        String text =
+                "acknowledge " + records.get(0) + " in share group " + groupId + ": " + ErrorMessages.of(error, reason);
         LOG.warn("Failed to {}; {} records may be delivered again", text, records.size());
         firstLoss = firstLoss != null ? firstLoss : new TidemarkException(error, text, outcome);
         losses += records.size();

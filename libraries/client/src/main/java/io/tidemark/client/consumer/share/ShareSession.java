@@ -12,6 +12,7 @@ import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareFetchRequest;
 import io.tidemark.v1.ShareFetchResponse;
 import io.tidemark.v1.ShareFetchedPartition;
+import io.tidemark.wire.ErrorMessages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -375,7 +376,10 @@ final class ShareSession<R> {
         }
         if (result.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             owner.transport().refreshLeaders(partition.name().topic());
-            owner.failures().onFetchFailed(result.getError(), partition.name() + ": " + result.getErrorMessage());
+            owner.failures()
+                    .onFetchFailed(
+                            result.getError(),
+                            partition.name() + ": " + ErrorMessages.of(result.getError(), result.getErrorMessage()));
             return false;
         }
         Iterator<AcquiredRecords> ranges = result.getAcquiredList().iterator();
