@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # See docs/operations/containers.md. build/image runs this file without a Docker engine, on a base of its own.
-#   mvn -B -DskipTests -pl cli -am package
+#   mvn -B -DskipTests -pl :tidemark-cli -am package
 #   docker build -f packaging/Dockerfile -t localhost/tidemark .
 ARG BASE=docker.io/library/eclipse-temurin:25-jre
 
