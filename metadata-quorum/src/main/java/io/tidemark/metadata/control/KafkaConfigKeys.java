@@ -10,11 +10,15 @@ import static io.tidemark.config.ValueType.oneOf;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.wire.OffsetGaps;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class KafkaConfigKeys {
     static final Settings ALL = new Settings("unknown topic config %s");
 
+    private static final SortedMap<String, Integer> OWN_LEVELS = new TreeMap<>();
     private static final Map<String, String> WITHOUT_EFFECT = new HashMap<>();
     private static final long MAX = Long.MAX_VALUE;
     private static final int INT_MAX = Integer.MAX_VALUE;
@@ -135,14 +140,16 @@ final class KafkaConfigKeys {
     static {
         // These are not Kafka's. They stand here so that they are listed and copied only when set, which lower feature
         // levels need.
-        ALL.define(
+        own(
+                FeatureLevel.SAFE_DEFAULTS,
                 KafkaTopicConfigs.RETENTION_BASIS,
                 "arrival",
                 oneOf("arrival", "timestamp"),
                 "What retention.ms counts from: the later of a record's timestamp and its arrival (arrival), or its timestamp as"
                         + " in Kafka (timestamp), which deletes backfilled records early.");
         ValueType<Long> size = number(0, OffsetGaps.SIZE_MAX);
-        ALL.define(
+        own(
+                FeatureLevel.OFFSET_GAPS,
                 OffsetGaps.CONFIG,
                 OffsetGaps.AUTO,
                 new ValueType<>(
@@ -183,9 +190,20 @@ final class KafkaConfigKeys {
 
     private KafkaConfigKeys() {}
 
+    /** Defines a config that Kafka does not have, and that a cluster accepts from this feature level. */
+    private static void own(
+            int featureLevel, String name, String defaultText, ValueType<?> type, String documentation) {
+        ALL.define(name, defaultText, type, documentation);
+        OWN_LEVELS.put(name, featureLevel);
+    }
+
+    static Map<String, Integer> ownLevels() {
+        return Collections.unmodifiableSortedMap(OWN_LEVELS);
+    }
+
     /** Whether native calls can set one of these configs too. */
     static boolean isShared(String name) {
-        return TierConfigs.NAMES.contains(name) || KafkaTopicConfigs.OWN_LEVELS.containsKey(name);
+        return TierConfigs.NAMES.contains(name) || OWN_LEVELS.containsKey(name);
     }
 
     /** Why no value of this config has an effect; null if some have. */

@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import io.tidemark.config.Setting;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tiers;
-import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class KafkaTopicConfigs {
     public static final String RETENTION_BASIS = "retention.basis";
 
     /** The feature level of each of {@link #keys} that Kafka does not have. */
-    public static final Map<String, Integer> OWN_LEVELS = ownLevels();
+    public static final Map<String, Integer> OWN_LEVELS = KafkaConfigKeys.ownLevels();
 
     private static final String MARK = "kafka:";
 
@@ -142,13 +141,6 @@ public final class KafkaTopicConfigs {
         return featureLevel < FeatureLevel.TIERED_STORAGE
                 && storedName(commandName).equals(Tiers.ENABLE)
                 && "true".equals(value);
-    }
-
-    private static Map<String, Integer> ownLevels() {
-        SortedMap<String, Integer> levels = new TreeMap<>();
-        levels.put(OffsetGaps.CONFIG, FeatureLevel.OFFSET_GAPS);
-        levels.put(RETENTION_BASIS, FeatureLevel.SAFE_DEFAULTS);
-        return Collections.unmodifiableSortedMap(levels);
     }
 
     private static int ownLevel(String name) {

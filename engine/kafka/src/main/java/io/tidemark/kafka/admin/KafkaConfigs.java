@@ -5,7 +5,6 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.wire.OffsetGaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,8 +25,6 @@ final class KafkaConfigs {
     private static final Set<String> TIDEMARK_ONLY = Set.of(
             TopicConfigs.DURABILITY.name(),
             TopicConfigs.DELETE_GRACE_MS.name(),
-            OffsetGaps.CONFIG,
-            KafkaTopicConfigs.RETENTION_BASIS,
             TopicConfigs.MIN_IN_SYNC_RACKS.name(),
             TopicConfigs.UNCLEAN_RECOVERY_STRATEGY.name());
 
@@ -86,7 +83,7 @@ final class KafkaConfigs {
     }
 
     static boolean isTidemarkOnly(String name) {
-        return TIDEMARK_ONLY.contains(name);
+        return TIDEMARK_ONLY.contains(name) || KafkaTopicConfigs.OWN_LEVELS.containsKey(name);
     }
 
     static boolean isUnlisted(String name) {

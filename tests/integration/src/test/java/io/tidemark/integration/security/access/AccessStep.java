@@ -7,12 +7,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A call of {@code access-effects.txt}. */
+/** A call of {@code access-effects.txt}, or of {@code access-rules.txt} for a method that has none there. */
 record AccessStep(AccessRule call, String effect) {
     static final String NO_EFFECT = "-";
 
     static List<AccessStep> all() throws IOException {
-        List<AccessRule> rules = AccessRule.all();
         List<AccessStep> steps = new ArrayList<>();
         for (String line : Files.readAllLines(Path.of("src/test/resources/access-effects.txt"))) {
             if (line.isBlank() || line.startsWith("#")) {
@@ -20,16 +19,15 @@ record AccessStep(AccessRule call, String effect) {
             }
             String[] cells = line.split(" *\\| *", -1);
             List<String> words = List.of(cells[0].split(" +", -1));
-            if (cells.length > 1) {
-                steps.add(new AccessStep(new AccessRule(words.get(0), words.get(1), "", cells[2], ""), cells[1]));
-                continue;
-            }
-            for (AccessRule rule : rules) {
-                if (rule.protocol().equals(words.get(0)) && words.contains(rule.method())) {
-                    String request = rule.request().replace("orders", "$T").replace("billing", "$G");
-                    steps.add(
-                            new AccessStep(new AccessRule(rule.protocol(), rule.method(), "", request, ""), NO_EFFECT));
-                }
+            steps.add(new AccessStep(new AccessRule(words.get(0), words.get(1), "", cells[2], ""), cells[1]));
+        }
+        List<AccessRule> listed = steps.stream().map(AccessStep::call).toList();
+        for (AccessRule rule : AccessRule.all()) {
+            if (listed.stream()
+                    .noneMatch(call -> call.protocol().equals(rule.protocol())
+                            && call.method().equals(rule.method()))) {
+                String request = rule.request().replace("orders", "$T").replace("billing", "$G");
+                steps.add(new AccessStep(new AccessRule(rule.protocol(), rule.method(), "", request, ""), NO_EFFECT));
             }
         }
         return steps;
