@@ -8,6 +8,7 @@ import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.ErrorMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,9 +44,7 @@ final class Drain {
 
     /** Moves that would take its replicas off it. */
     List<Reassignment> moves() {
-        // An older node ignores the evacuation request and returns a different plan.
         return admin.planEvacuation(brokerId).stream()
-                .filter(move -> !move.getReplicasList().contains(brokerId))
                 .map(move ->
                         move.toBuilder().setThrottleBytesPerS(throttleBytesPerS).build())
                 .toList();
@@ -88,7 +87,7 @@ final class Drain {
             if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
                 refusals.accept("partition " + moves.get(i).getTopic() + "-"
                         + moves.get(i).getPartition() + " cannot be moved: "
-                        + error.name().replace("ERROR_CODE_", ""));
+                        + ErrorMessages.of(error));
             }
         }
     }

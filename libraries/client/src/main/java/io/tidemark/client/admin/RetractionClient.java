@@ -23,6 +23,7 @@ import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.ListRetractionsResponse;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.wire.ErrorMessages;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class RetractionClient implements AutoCloseable {
 
     /** All pages in one response, with the lowest of their indices. */
     public ListRetractionsResponse list(ListRetractionsRequest request) {
+        refuseOlderCluster("list retractions");
         ListRetractionsResponse.Builder all = page(request).toBuilder();
         while (!all.getNextPage().isEmpty()) {
             ListRetractionsResponse next =
@@ -69,26 +71,15 @@ public final class RetractionClient implements AutoCloseable {
     }
 
     private ListRetractionsResponse page(ListRetractionsRequest request) {
-        ListRetractionsResponse response;
-        try {
-            response = calls.ask(
-                            new Question<>(
-                                    "list retractions",
-                                    AdminServiceGrpc.getListRetractionsMethod(),
-                                    request,
-                                    ListRetractionsResponse::getError),
-                            timeoutMs)
-                    .value();
-        } catch (TidemarkException e) {
-            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
-                refuseOlderCluster("list retractions");
-            }
-            throw e;
-        }
-        require(response.getError(), "list retractions: " + response.getErrorMessage());
-        if (!response.getSupported()) {
-            throw OlderClusters.refusal("list retractions");
-        }
+        ListRetractionsResponse response = calls.ask(
+                        new Question<>(
+                                "list retractions",
+                                AdminServiceGrpc.getListRetractionsMethod(),
+                                request,
+                                ListRetractionsResponse::getError),
+                        timeoutMs)
+                .value();
+        AdminErrors.check("list retractions", response.getError(), response.getErrorMessage());
         return response;
     }
 
@@ -175,7 +166,8 @@ public final class RetractionClient implements AutoCloseable {
         if (error != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             boolean mayApply =
                     error == ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE || error == ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
-            throw new TidemarkException(error, message, mayApply ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
+            throw new TidemarkException(
+                    error, ErrorMessages.of(error, message), mayApply ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN);
         }
     }
 
