@@ -27,11 +27,6 @@ public final class UncodedMessages {
                 .of(sentence);
     }
 
-    /** Whether a controller has refused partitions because of a user's share. */
-    public static boolean isShareRefusal(String message) {
-        return message.contains(" has used up its share of the partitions of broker ");
-    }
-
     /** Whether a stored stop reason says that the source lost records. The only other reason is expired tombstones. */
     public static boolean isTruncation(String stopReason) {
         return stopReason.startsWith(TRUNCATED);

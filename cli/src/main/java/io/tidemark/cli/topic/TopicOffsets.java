@@ -94,7 +94,7 @@ final class TopicOffsets implements Callable<Integer> {
                     log.getLogStartOffset(),
                     log.getHighWatermark(),
                     log.hasSizeBytes() ? log.getSizeBytes() : null,
-                    log.hasLastStableOffset() ? log.getLastStableOffset() : log.getHighWatermark());
+                    log.getLastStableOffset());
         }
     }
 }

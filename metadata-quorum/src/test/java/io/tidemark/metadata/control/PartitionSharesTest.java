@@ -12,7 +12,6 @@ import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.FairShare;
-import io.tidemark.warning.UncodedMessages;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -41,7 +40,6 @@ class PartitionSharesTest {
         assertThat(refused).matches(PartitionShares::isRefusal);
         assertThat(new CommandAnswer(refused.error(), "reworded", 0, -1, null, refused.partitions(), -1))
                 .matches(PartitionShares::isRefusal);
-        assertThat(refused.message()).as("as release 0.4.0 matches it").matches(UncodedMessages::isShareRefusal);
         assertThat(refused.message()).startsWith("User:greedy has used up its share");
         assertThat(image.topic("b")).isNull();
         assertThat(add("tenant", topic("b", 100, 3)).isOk()).isTrue();

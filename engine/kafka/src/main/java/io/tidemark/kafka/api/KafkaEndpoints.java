@@ -44,7 +44,7 @@ public final class KafkaEndpoints {
         Map<String, Endpoint> addresses = brokerId == selfId ? self : BrokerListeners.of(image, brokerId);
         Endpoint endpoint = addresses.get(listener);
         if (endpoint == null && listener.equals(BrokerListeners.CLIENT_PORT)) {
-            // During a rolling upgrade, older brokers serve Kafka clients on kafka.listener only.
+            // A broker with kafka.client.port.enable=false serves Kafka clients on kafka.listener only.
             endpoint = addresses.get(BrokerListeners.KAFKA);
         }
         if (broker == null || endpoint == null) {

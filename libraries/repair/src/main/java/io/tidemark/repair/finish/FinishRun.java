@@ -138,7 +138,7 @@ public final class FinishRun {
                 .orElse(List.of());
         return copied.size() >= wanted.size()
                 && wanted.stream()
-                        .allMatch(log -> copied.get(log.getPartition()).getHighWatermark()
-                                >= (log.hasLastStableOffset() ? log.getLastStableOffset() : log.getHighWatermark()));
+                        .allMatch(
+                                log -> copied.get(log.getPartition()).getHighWatermark() >= log.getLastStableOffset());
     }
 }

@@ -45,9 +45,7 @@ record OldCopy(FinishSite standby, TopicDescription copy, FinishSite home, Topic
     private boolean endsIn(ReplicaDescription log, ReplicaDescription held) {
         long start = Math.max(log.getLogStartOffset(), held.getLogStartOffset());
         long end = log.getHighWatermark();
-        if (end > held.getHighWatermark()
-                || end <= start
-                || (log.hasLastStableOffset() && log.getLastStableOffset() < end)) {
+        if (end > held.getHighWatermark() || end <= start || log.getLastStableOffset() < end) {
             return false;
         }
         for (long tail : TAILS) {

@@ -23,7 +23,6 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.warning.UncodedMessages;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -142,8 +141,7 @@ public record AdminBackend(
                 ? CompletableFuture.completedFuture(expected)
                 : submit(supported(command));
         return done.thenApply(answer -> {
-            boolean isRefusal = PartitionShares.isRefusal(answer) || UncodedMessages.isShareRefusal(answer.message());
-            if (isRefusal && !validateOnly && !user.equals(FairShare.EXEMPT)) {
+            if (PartitionShares.isRefusal(answer) && !validateOnly && !user.equals(FairShare.EXEMPT)) {
                 authorizer.refusals().add("partitions", user);
             }
             return answer;
