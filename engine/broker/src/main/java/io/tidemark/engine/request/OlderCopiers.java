@@ -99,7 +99,7 @@ final class OlderCopiers {
                 : refuse(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
                         "the source refuses a mirror older than 0.5.0, which would show retracted records;"
-                                + " upgrade the mirror's cluster, and the link continues");
+                                + " upgrade the mirror's cluster to the source's release, and the link continues");
     }
 
     private synchronized Progress count(Reader reader, long offset) {

@@ -78,7 +78,7 @@ final class UserCapture {
     /** A refusal must not stop the backup of records. */
     private <T> @Nullable List<T> read(
             WarningCode code, String subject, Supplier<Optional<List<T>>> request, String permission) {
-        String reason = "the cluster cannot export them. Upgrade all its nodes.";
+        String reason = "the source does not export them.";
         try {
             Optional<List<T>> rows = request.get();
             if (rows.isPresent()) {
