@@ -26,7 +26,7 @@ final class OlderCopiers {
     /** A node of 0.5.0 reads its own cluster's copies with this client id, and without a position. */
     private static final String OWN_NODE = "mirror-control";
 
-    /** Of every {@code CYCLE} fetches, the first {@code OFFERS} get the position, because a mirror may drop a response. */
+    /** Of every {@code CYCLE} responses, the first {@code OFFERS} get the position, because a mirror may drop a response. */
     private static final int OFFERS = 3;
 
     private static final int CYCLE = 32;
@@ -42,14 +42,21 @@ final class OlderCopiers {
         NO_RECORDS
     }
 
-    /** @param refusal null if the transfer is served */
-    record Verdict(Allowance allowance, @Nullable Refusal refusal) {
+    /**
+     * @param refusal null if the transfer is served
+     * @param onServed runs when a response has no error, and so has the position
+     */
+    record Verdict(Allowance allowance, @Nullable Refusal refusal, Runnable onServed) {
         static final Verdict SERVED = new Verdict(Allowance.ALL, null);
+
+        Verdict(Allowance allowance, @Nullable Refusal refusal) {
+            this(allowance, refusal, () -> {});
+        }
     }
 
     private record Reader(String peer, UUID topicId, int partition) {}
 
-    /** The highest offset that a reader has asked for, and how often it has repeated that. */
+    /** The highest offset that a reader has asked for, and how many offers and refusals it has had there. */
     private record Progress(long offset, int repeats) {}
 
     OlderCopiers(Supplier<ClusterImage> image) {
@@ -89,27 +96,29 @@ final class OlderCopiers {
             return new Verdict(Allowance.NO_RECORDS, null);
         }
         long offset = wanted.getFetchOffset();
-        Progress progress = count(new Reader(context.peer(), topic.topicId(), wanted.getPartition()), offset);
+        Reader reader = new Reader(context.peer(), topic.topicId(), wanted.getPartition());
+        Progress progress = advance(reader, offset);
         if (offset < progress.offset()) {
             // A mirror that was upgraded to 0.5.0 takes the position only after it has compared a batch that it has.
             return new Verdict(Allowance.ONE_BATCH, null);
         }
-        return progress.repeats() < OFFERS
-                ? new Verdict(Allowance.NO_RECORDS, null)
-                : refuse(
-                        ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        "the source refuses a mirror older than 0.5.0, which would show retracted records;"
-                                + " upgrade the mirror's cluster to the source's release, and the link continues");
+        if (progress.repeats() < OFFERS) {
+            return new Verdict(Allowance.NO_RECORDS, null, () -> count(reader));
+        }
+        count(reader);
+        return refuse(
+                ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                "the source refuses a mirror older than 0.5.0, which would show retracted records;"
+                        + " upgrade the mirror's cluster to the source's release, and the link continues");
     }
 
-    private synchronized Progress count(Reader reader, long offset) {
-        Progress known = readers.get(reader);
-        if (known != null && offset < known.offset()) {
-            return known;
-        }
+    private synchronized void count(Reader reader) {
+        readers.computeIfPresent(reader, (same, known) -> new Progress(known.offset(), (known.repeats() + 1) % CYCLE));
+    }
+
+    private synchronized Progress advance(Reader reader, long offset) {
         Progress progress =
-                new Progress(offset, known != null && offset == known.offset() ? (known.repeats() + 1) % CYCLE : 0);
-        readers.put(reader, progress);
+                readers.merge(reader, new Progress(offset, 0), (known, next) -> offset > known.offset() ? next : known);
         if (readers.size() > READERS_MAX) {
             readers.remove(readers.keySet().iterator().next());
         }

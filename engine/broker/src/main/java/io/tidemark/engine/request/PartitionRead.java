@@ -60,7 +60,7 @@ final class PartitionRead {
     /** A mirror's copier compares the end of its own log with the source, whatever the cut. */
     private final boolean ignoresCut;
 
-    private OlderCopiers.Allowance allowance = OlderCopiers.Allowance.ALL;
+    private OlderCopiers.Verdict verdict = OlderCopiers.Verdict.SERVED;
     private Outcomes outcomes = Outcomes.NONE;
     private TransferInfo.@Nullable Builder transferInfo;
     private @Nullable DivergingEpoch diverging;
@@ -104,8 +104,7 @@ final class PartitionRead {
         this.nearReplicas = mode.replicasFor(topicName);
         this.refusal = refusalOf(context, target);
         if (transfer && !options.getKnowsRetractions() && refusal == null && target.topic() != null) {
-            OlderCopiers.Verdict verdict = older.judge(context, wanted, target.topic());
-            this.allowance = verdict.allowance();
+            this.verdict = older.judge(context, wanted, target.topic());
             this.refusal = verdict.refusal();
         }
         this.failover = transfer ? null : topics.failoverOf(target.topic());
@@ -176,11 +175,11 @@ final class PartitionRead {
     }
 
     boolean getsRecords() {
-        return allowance != OlderCopiers.Allowance.NO_RECORDS;
+        return verdict.allowance() != OlderCopiers.Allowance.NO_RECORDS;
     }
 
     int maxBytes() {
-        if (allowance != OlderCopiers.Allowance.ALL) {
+        if (verdict.allowance() != OlderCopiers.Allowance.ALL) {
             return 1;
         }
         return wanted.getMaxBytes() <= 0 ? DEFAULT_MAX_BYTES : wanted.getMaxBytes();
@@ -403,8 +402,11 @@ final class PartitionRead {
         }
     }
 
-    /** After a failover, a commit without a leader epoch counts only as far as its sender has fetched. */
+    /** Notes what the reader gets. After a failover, a commit without a leader epoch counts only as far as its sender has fetched. */
     void recordPosition(DataPath path, RequestContext context) {
+        if (refusal == null && transferInfo != null) {
+            verdict.onServed().run();
+        }
         if (failover != null && !isFinal() && highWatermark >= 0) {
             ServedOffsets served = path.directory().part(ServedOffsets.class);
             ReaderIds ids = new ReaderIds(

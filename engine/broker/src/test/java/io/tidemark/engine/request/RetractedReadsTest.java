@@ -231,6 +231,18 @@ class RetractedReadsTest {
     }
 
     @Test
+    void aMirrorWhoseFirstFetchesFailStillGetsThePosition() {
+        write(Compression.NONE, 100, 101);
+        FetchRequest.Builder early = copy(0);
+        early.getPartitionsBuilder(0).setCurrentLeaderEpoch(99);
+        for (int attempt = 0; attempt < 5; attempt++) {
+            assertThat(fetch(early).getError()).isEqualTo(ErrorCode.ERROR_CODE_UNKNOWN_LEADER_EPOCH);
+        }
+
+        assertThat(fetch(copy(0)).getTransfer().hasPosition()).isTrue();
+    }
+
+    @Test
     void aMirrorThatReturnsItsPositionOrKnowsRetractionsIsServed() {
         write(Compression.NONE, 100, 101);
         FetchRequest.Builder second = copy(0);
