@@ -8,7 +8,8 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-base</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
-    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <!-- Its jars are signed, so an application that merges its dependencies into one jar would not start. -->
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-proto</artifactId><scope>test</scope></dependency>

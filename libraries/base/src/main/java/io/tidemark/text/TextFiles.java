@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.text;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -79,11 +80,10 @@ public final class TextFiles {
     }
 
     /** Returns the UTF-8 or UTF-16 byte order mark that the bytes start with, if any. */
+    @SuppressWarnings("deprecation") // An application may bring a Commons IO that lacks the builder.
     public static Optional<ByteOrderMark> byteOrderMark(byte[] bytes) {
-        try (BOMInputStream in = BOMInputStream.builder()
-                .setByteArray(bytes)
-                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
-                .get()) {
+        try (BOMInputStream in = new BOMInputStream(
+                new ByteArrayInputStream(bytes), ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)) {
             return Optional.ofNullable(in.getBOM());
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -99,6 +99,11 @@ public final class Pem {
                     "the private key in " + file
                             + " is encrypted with a cipher other than AES-CBC and 3DES; convert it with `openssl pkcs8 -topk8`",
                     e);
+        } catch (LinkageError e) {
+            throw new TlsException(
+                    "the private key in " + file + " is encrypted or not in PKCS#8 format, which needs a current"
+                            + " org.bouncycastle:bcpkix-jdk18on; add that dependency, or convert the key with `openssl pkey`",
+                    e);
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw new TlsException(
                     encrypted

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.pki.CertificateAuthority;
 import io.tidemark.pki.CertifiedKey;
 import io.tidemark.pki.Validity;
+import io.tidemark.text.TextFiles;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +22,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.commons.io.ByteOrderMark;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +70,23 @@ class PemTest {
                 PrivateKeyInfo.getInstance(key.getEncoded()).getPrivateKey().getOctets();
 
         assertThat(Pem.privateKey(file(block("RSA PRIVATE KEY", pkcs1)), null)).isEqualTo(key);
+    }
+
+    @Test
+    void withoutBouncyCastleReadsPkcs8AndNamesTheDependencyForOtherKeys() throws Exception {
+        URL[] libraries = Stream.of(Pem.class, TextFiles.class, ByteOrderMark.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(libraries, ClassLoader.getPlatformClassLoader())) {
+            Method read =
+                    loader.loadClass(Pem.class.getName()).getDeclaredMethod("privateKey", Path.class, String.class);
+            read.setAccessible(true);
+
+            assertThat(read.invoke(null, file(USER.keyPem()), null)).isEqualTo(USER.privateKey());
+            assertThatThrownBy(() -> read.invoke(null, file(block("RSA PRIVATE KEY", new byte[8])), null))
+                    .cause()
+                    .hasMessageContainingAll("bcpkix-jdk18on", "openssl pkey");
+        }
     }
 
     @Test
