@@ -81,7 +81,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         this.housekeeping = new Housekeeping(place, state, bases, recovery.listed(), this::releaseIfResting);
         this.appender = new LogAppender(place, config, state, housekeeping, bases, recovery.lastNumber());
         this.journal = new LogJournal(place, state, shared, this::releaseIfResting);
-        this.flush = new LogFlush(state, journal);
+        this.flush = new LogFlush(state, journal, place.parts().host());
         this.segmentBytes = config.segmentBytes();
         this.cleaner = new LogCleaner(place, state, housekeeping, folds);
         housekeeping.delete(recovery.superseded());

@@ -12,6 +12,7 @@ import io.tidemark.engine.log.chronicle.files.DeletedLogs;
 import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.files.Pace;
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.MissingFiles;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
@@ -34,7 +35,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -55,8 +55,8 @@ public final class ChronicleLogStore implements LogStore {
     private final Path directory;
     private final FileChannel lock;
     private final StoreParts parts;
-    private final ExecutorService background = thread("log-housekeeping");
-    private final ExecutorService ahead = thread("log-space");
+    private final ExecutorService background;
+    private final ExecutorService ahead;
     private final OpenLogLimit awake;
     private final DeletedLogs deleted;
     private final Journal journal;
@@ -78,21 +78,23 @@ public final class ChronicleLogStore implements LogStore {
             Path directory,
             SpaceSource space,
             Volume volume,
-            LongSupplier clockMs,
+            StoreHost host,
             @Nullable Supplier<LogFold> folds,
             OpenLogLimit awake)
             throws IOException {
         this.directory = directory;
         this.awake = awake;
+        this.background = host.thread("log-housekeeping");
+        this.ahead = host.thread("log-space");
         this.lock = lock(directory);
         SpaceReserve reserve = new SpaceReserve(directory, space, volume);
-        this.parts = new StoreParts(new SpareSpace(space, reserve), reserve, volume, background, ahead, clockMs, folds);
+        this.parts = new StoreParts(new SpareSpace(space, reserve), reserve, volume, background, ahead, host, folds);
         this.deleted = new DeletedLogs(directory, background);
         try {
             // A replay may need the space.
             reserve.releaseIfFull();
             findLogs();
-            this.journal = Journal.open(directory, places, volume.journalLimitBytes(), new JournaledLogs());
+            this.journal = Journal.open(directory, places, volume.journalLimitBytes(), new JournaledLogs(), host);
         } catch (IOException | RuntimeException failed) {
             lock.close();
             throw failed;
@@ -121,14 +123,6 @@ public final class ChronicleLogStore implements LogStore {
         }
     }
 
-    private static ExecutorService thread(String name) {
-        return Executors.newSingleThreadExecutor(work -> {
-            Thread thread = new Thread(work, name);
-            thread.setDaemon(true);
-            return thread;
-        });
-    }
-
     /**
      * Opens the store of a directory, creating the directory when it is not there.
      *
@@ -155,8 +149,15 @@ public final class ChronicleLogStore implements LogStore {
 
     static ChronicleLogStore open(Path topicsDir, SpaceSource space, Volume volume, @Nullable Supplier<LogFold> folds)
             throws IOException {
+        return open(topicsDir, space, volume, StoreHost.system(System::currentTimeMillis), folds);
+    }
+
+    /** Opens the store of an existing directory, with everything that it takes from its surroundings. */
+    public static ChronicleLogStore open(
+            Path topicsDir, SpaceSource space, Volume volume, StoreHost host, @Nullable Supplier<LogFold> folds)
+            throws IOException {
         OpenLogLimit awake = new OpenLogLimit(ProcessLimits.awakeLogs());
-        return start(new ChronicleLogStore(topicsDir, space, volume, System::currentTimeMillis, folds, awake));
+        return start(new ChronicleLogStore(topicsDir, space, volume, host, folds, awake));
     }
 
     static ChronicleLogStore open(
@@ -170,7 +171,7 @@ public final class ChronicleLogStore implements LogStore {
             Path topicsDir, SpaceSource space, LongSupplier clockMs, @Nullable Supplier<LogFold> folds, int awakeLogs)
             throws IOException {
         return start(new ChronicleLogStore(
-                topicsDir, space, Volume.unlimited(), clockMs, folds, new OpenLogLimit(awakeLogs)));
+                topicsDir, space, Volume.unlimited(), StoreHost.system(clockMs), folds, new OpenLogLimit(awakeLogs)));
     }
 
     private static ChronicleLogStore start(ChronicleLogStore store) throws IOException {
@@ -443,7 +444,7 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     /** Releases all resources without flushing, as a process exit would. */
-    void abandon() throws IOException {
+    public void abandon() throws IOException {
         stopScrubbing();
         for (ChronicleLog log : openLogs()) {
             log.release();

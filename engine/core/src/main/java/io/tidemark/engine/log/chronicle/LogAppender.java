@@ -84,7 +84,7 @@ final class LogAppender implements Closeable {
         state.requireUsable();
         BatchCheck.requireContinues(batch, previousEndOffset, state.view().logEndOffset(), config.maxBatchBytes());
         growBlocksFor(batch.remaining());
-        long nowMs = place.clockMs().getAsLong();
+        long nowMs = place.nowMs();
         tail.beforeAppend(nowMs);
         beginRecord(rollsBefore(batch, nowMs));
         if (rollsBefore(batch, nowMs)) {
@@ -120,7 +120,7 @@ final class LogAppender implements Closeable {
 
     /** Whether the last segment holds batches and is too old, too large or entirely below the log start. */
     boolean isRollDue() {
-        return RollRule.isDue(state.view(), config, place.clockMs().getAsLong());
+        return RollRule.isDue(state.view(), config, place.nowMs());
     }
 
     /** Starts a segment without a batch. Its first record repeats the current leader epoch. */
@@ -149,7 +149,7 @@ final class LogAppender implements Closeable {
     }
 
     private void writeEpoch(int leaderEpoch) throws IOException {
-        long nowMs = place.clockMs().getAsLong();
+        long nowMs = place.nowMs();
         long endOffset = state.view().logEndOffset();
         Segment segment = target(endOffset, null, nowMs);
         long position =
@@ -213,7 +213,7 @@ final class LogAppender implements Closeable {
     }
 
     private Segment writeMarker(TailMarker marker, int leaderEpoch) throws IOException {
-        long nowMs = place.clockMs().getAsLong();
+        long nowMs = place.nowMs();
         ByteBuffer body = marker.toBody();
         Segment before = current;
         current = null;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import io.tidemark.engine.log.chronicle.segment.LogView;
 import io.tidemark.engine.log.chronicle.segment.Segment;
 import java.io.IOException;
@@ -14,9 +15,12 @@ final class LogFlush {
 
     private final LogState state;
     private final LogJournal journal;
-    private volatile long markForcedNanos = System.nanoTime();
+    private final StoreHost host;
+    private volatile long markForcedNanos;
 
-    LogFlush(LogState state, LogJournal journal) {
+    LogFlush(LogState state, LogJournal journal, StoreHost host) {
+        this.host = host;
+        this.markForcedNanos = host.nanoTime();
         this.journal = journal;
         this.state = state;
     }
@@ -45,7 +49,7 @@ final class LogFlush {
 
     /** Fsyncs the mark at most once a second. A power loss may then lose recent flushed offsets, but no records. */
     private void forceMarkNowAndThen() throws IOException {
-        long nowNanos = System.nanoTime();
+        long nowNanos = host.nanoTime();
         if (nowNanos - markForcedNanos >= MARK_FORCE_NANOS) {
             markForcedNanos = nowNanos;
             state.forceMark();

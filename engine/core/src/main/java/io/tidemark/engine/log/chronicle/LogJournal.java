@@ -35,6 +35,10 @@ final class LogJournal {
             this.ticket = ticket;
         }
 
+        boolean covers(Segment last) {
+            return segment == last;
+        }
+
         long durablePosition() {
             return Math.max(segment.forcedPosition(), copiedPosition);
         }
@@ -57,7 +61,7 @@ final class LogJournal {
         }
         Segment segment = last.segment();
         Enlisted known = enlisted;
-        boolean isEnlisted = known != null && known.segment == segment;
+        boolean isEnlisted = known != null && known.covers(segment);
         long from = known != null && isEnlisted ? known.durablePosition() : segment.forcedPosition();
         if (segment.endPosition() - from > Journal.TAIL_MAX_BYTES) {
             return null;
@@ -92,7 +96,7 @@ final class LogJournal {
                 || last == null
                 || last.segment() != forced.segment()
                 || last.segment().generation() != 0
-                || (known != null && known.segment == last.segment())) {
+                || (known != null && known.covers(last.segment()))) {
             return;
         }
         JournalTicket ticket = journal.newTicket();
@@ -118,7 +122,7 @@ final class LogJournal {
             Enlisted known = enlisted;
             if (last == null
                     || known == null
-                    || known.segment != last.segment()
+                    || !known.covers(last.segment())
                     || state.isFailed()
                     || state.isClosed()) {
                 return null;

@@ -5,7 +5,6 @@ import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.space.LogSpace;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 
 /**
  * The location of a log and the resources it may use.
@@ -32,7 +31,7 @@ record LogPlace(LogIdentity identity, String topic, SegmentFiles files, StorePar
         return parts.background();
     }
 
-    LongSupplier clockMs() {
-        return parts.clockMs();
+    long nowMs() {
+        return parts.host().clockMs();
     }
 }

@@ -20,7 +20,7 @@ final class ReadPages {
     ReadPages(LogPlace place, LogState state) {
         this.place = place;
         this.state = state;
-        this.requestedMs = place.clockMs().getAsLong();
+        this.requestedMs = place.nowMs();
     }
 
     /**

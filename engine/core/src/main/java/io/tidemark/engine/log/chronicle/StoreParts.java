@@ -2,11 +2,11 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogFold;
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import io.tidemark.engine.log.chronicle.space.SpaceReserve;
 import io.tidemark.engine.log.chronicle.space.SpaceSource;
 import io.tidemark.engine.log.chronicle.space.Volume;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param volume how much of the disk the logs may fill
  * @param background runs housekeeping
  * @param ahead preallocates disk blocks and releases mapped pages; never waits for an fsync
- * @param clockMs wall clock, milliseconds since 1970-01-01 UTC
+ * @param host has the clocks
  * @param folds creates the state that is snapshotted at segment ends; null for none
  */
 record StoreParts(
@@ -27,5 +27,5 @@ record StoreParts(
         Volume volume,
         Executor background,
         Executor ahead,
-        LongSupplier clockMs,
+        StoreHost host,
         @Nullable Supplier<LogFold> folds) {}

@@ -5,6 +5,7 @@ import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.space.PortableSpace;
@@ -30,20 +31,26 @@ final class SteppedLog {
         SpaceSource space = new PortableSpace(() -> Long.MAX_VALUE);
         Volume volume = Volume.unlimited();
         SpaceReserve reserve = new SpaceReserve(Path.of(root.toString()), space, volume);
+        StoreHost host = StoreHost.system(() -> 1000);
         StoreParts parts =
-                new StoreParts(space, reserve, volume, background::add, Runnable::run, () -> 1000, BatchCount::new);
+                new StoreParts(space, reserve, volume, background::add, Runnable::run, host, BatchCount::new);
         LogPlace place = new LogPlace(LogFiles.IDENTITY, "orders", new SegmentFiles(root.resolve(NAME)), parts);
-        Journal journal = Journal.open(Path.of(root.toString()), Map.of(), 0, new Journal.Logs() {
-            @Override
-            public boolean settle(LogIdentity log) {
-                return true;
-            }
+        Journal journal = Journal.open(
+                Path.of(root.toString()),
+                Map.of(),
+                0,
+                new Journal.Logs() {
+                    @Override
+                    public boolean settle(LogIdentity log) {
+                        return true;
+                    }
 
-            @Override
-            public boolean mayGrow() {
-                return false;
-            }
-        });
+                    @Override
+                    public boolean mayGrow() {
+                        return false;
+                    }
+                },
+                host);
         Recovery recovery = Recovery.run(place, journal, false);
         outcome = recovery.outcome();
         log = new ChronicleLog(place, CONFIG, recovery, new OpenLogLimit(8), journal, () -> {});

@@ -2,12 +2,12 @@
 package io.tidemark.engine.log.chronicle.journal;
 
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +22,8 @@ final class Checkpoints {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final ExecutorService thread =
-            Executors.newSingleThreadExecutor(work -> Journal.daemon(work, "log-checkpoint"));
+    private final StoreHost host;
+    private final ExecutorService thread;
     private final Predicate<LogIdentity> settle;
     private final Runnable onDone;
     private Set<LogIdentity> logs = new HashSet<>();
@@ -32,25 +32,29 @@ final class Checkpoints {
     /** Completes with the logs that failed. */
     private @Nullable CompletableFuture<List<LogIdentity>> running;
 
+    private Set<LogIdentity> runningLogs = Set.of();
     private long runningTo;
 
-    Checkpoints(Predicate<LogIdentity> settle, Runnable onDone) {
+    Checkpoints(Predicate<LogIdentity> settle, Runnable onDone, StoreHost host) {
+        this.host = host;
+        this.thread = host.thread("log-checkpoint");
         this.settle = settle;
         this.onDone = onDone;
     }
 
     void add(LogIdentity log) {
         if (logs.isEmpty()) {
-            dueNanos = System.nanoTime() + AGE_NANOS;
+            dueNanos = host.nanoTime() + AGE_NANOS;
         }
         logs.add(log);
     }
 
     /** Begins a checkpoint of the frames below a position, if one is due. */
     void startIfDue(long position, boolean isUrgent) {
-        if (running == null && !logs.isEmpty() && ((isUrgent && !isRetry) || System.nanoTime() - dueNanos >= 0)) {
+        if (running == null && !logs.isEmpty() && ((isUrgent && !isRetry) || host.nanoTime() - dueNanos >= 0)) {
             Set<LogIdentity> taken = logs;
             logs = new HashSet<>();
+            runningLogs = taken;
             runningTo = position;
             running = CompletableFuture.supplyAsync(
                     () -> taken.stream().filter(settle.negate()).toList(), thread);
@@ -68,20 +72,20 @@ final class Checkpoints {
         isRetry = !failed.isEmpty();
         if (isRetry) {
             logs.addAll(failed);
-            dueNanos = System.nanoTime() + RETRY_NANOS;
+            dueNanos = host.nanoTime() + RETRY_NANOS;
         }
         return isRetry ? -1 : runningTo;
     }
 
     /** How long the journal's thread may sleep. */
     long idleNanos() {
-        return running != null || logs.isEmpty() ? Long.MAX_VALUE : dueNanos - System.nanoTime();
+        return running != null || logs.isEmpty() ? Long.MAX_VALUE : Math.max(0, dueNanos - host.nanoTime());
     }
 
-    /** Waits for a running checkpoint, and returns whether no log needs the journal any more. */
+    /** Fsyncs the logs on this thread, also those of a running checkpoint. Returns whether none needs the journal any more. */
     boolean finish() {
         if (running != null) {
-            logs.addAll(running.join());
+            logs.addAll(runningLogs);
         }
         return logs.stream().allMatch(settle);
     }

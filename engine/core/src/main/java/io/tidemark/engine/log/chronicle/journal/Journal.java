@@ -4,11 +4,11 @@ package io.tidemark.engine.log.chronicle.journal;
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.chronicle.files.JournalTicket;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +17,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,19 +36,23 @@ public final class Journal {
     private static final long CAPACITY_MIN = 8L * Frames.MAX_BYTES;
     private static final long CAPACITY_MAX = 128L << 20;
     private static final long GROWTH_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Path path;
     private final Logs logs;
     private final Queue<Tail> waiting = new ConcurrentLinkedQueue<>();
-    private final Thread thread = daemon(this::run, "log-journal");
-    private final Runnable wake = this::unpark;
+    /** The tails in the frame that is being written. */
+    private final List<Tail> copied = new ArrayList<>();
+
+    private final StoreHost host;
+    private final StoreHost.Loop thread;
+    private final Runnable wake;
     private final Checkpoints checkpoints;
     private final long id;
     private final Set<Long> skipped;
     private JournalHeader header;
     private long head;
-    private long growsAtNanos = System.nanoTime();
+    private long growsAtNanos;
+    private @Nullable Output output;
     private boolean isStarted;
     /** Whether the file has this journal's id, and takes frames. */
     private volatile boolean isReady;
@@ -79,14 +82,21 @@ public final class Journal {
         void onDeclined();
     }
 
-    private Journal(Path path, JournalHeader header, Logs logs) {
+    /** What the first step allocates. */
+    private record Output(ByteBuffer frame, RingFile file) {}
+
+    private Journal(Path path, JournalHeader header, Logs logs, StoreHost host) {
+        this.host = host;
+        this.thread = host.loop("log-journal", this::step);
+        this.wake = thread::wake;
+        this.growsAtNanos = host.nanoTime();
         this.path = path;
         this.logs = logs;
         this.header = header;
         this.id = header.id();
         this.skipped = Set.copyOf(header.skipped());
         this.head = header.checkpoint();
-        this.checkpoints = new Checkpoints(logs::settle, wake);
+        this.checkpoints = new Checkpoints(logs::settle, wake, host);
     }
 
     /**
@@ -96,28 +106,39 @@ public final class Journal {
      * @param directories those of the logs
      * @param limitBytes the most that the ring should take of the volume
      */
-    public static Journal open(Path directory, Map<LogIdentity, Path> directories, long limitBytes, Logs logs)
+    public static Journal open(
+            Path directory, Map<LogIdentity, Path> directories, long limitBytes, Logs logs, StoreHost host)
             throws IOException {
         Path path = directory.resolve(FILE);
         long capacity = Long.highestOneBit(Math.max(CAPACITY_MIN, Math.min(CAPACITY_MAX, limitBytes)));
-        JournalHeader header = new JournalHeader(newId(), capacity, 0, 0, List.of());
+        JournalHeader header = new JournalHeader(newId(host), capacity, 0, 0, List.of());
         if (Files.exists(path)) {
             try (RingFile file = new RingFile(path)) {
-                JournalHeader found = file.readHeader();
-                Replay replay = found == null ? null : new Replay(file, found, directories);
-                long end = replay == null ? -1 : replay.run();
-                if (found != null && replay != null && end >= 0) {
-                    header = found.restarted(capacity, nextLap(end), replay.skipped());
-                } else {
+                JournalHeader replayed = replay(file, directories, capacity);
+                if (replayed == null) {
                     LOGGER.warn("{} is corrupt; after a power failure, its logs may lack their last records", path);
+                } else {
+                    header = replayed;
                 }
-                if (file.ringBytes() > 0 || end < 0) {
+                if (replayed == null || file.ringBytes() > 0) {
                     file.writeHeader(header);
                     file.shrink();
                 }
             }
         }
-        return new Journal(path, header, logs);
+        return new Journal(path, header, logs, host);
+    }
+
+    /** Returns the header with which the journal continues; null if it may have lost frames. */
+    private static @Nullable JournalHeader replay(RingFile file, Map<LogIdentity, Path> directories, long capacity)
+            throws IOException {
+        JournalHeader found = file.readHeader();
+        if (found == null) {
+            return null;
+        }
+        Replay replay = new Replay(file, found, directories);
+        long end = replay.run();
+        return end < 0 ? null : found.restarted(capacity, nextLap(end), replay.skipped());
     }
 
     /** The start of the file for any capacity, and above a torn frame's position. */
@@ -126,14 +147,8 @@ public final class Journal {
     }
 
     /** Never 0. */
-    private static long newId() {
-        return RANDOM.nextLong() | 1;
-    }
-
-    static Thread daemon(Runnable work, String name) {
-        Thread made = new Thread(work, name);
-        made.setDaemon(true);
-        return made;
+    private static long newId(StoreHost host) {
+        return host.randomLong() | 1;
     }
 
     /** Whether a log whose mark has this ticket may have had entries that were not replayed. */
@@ -144,7 +159,7 @@ public final class Journal {
     /** A ticket for a log's mark; null until the file exists, which this brings about, and after a failure. */
     public @Nullable JournalTicket newTicket() {
         if (isReady) {
-            return new JournalTicket(id, newId());
+            return new JournalTicket(id, newId(host));
         }
         synchronized (this) {
             if (!isStarted && !hasEnded) {
@@ -164,10 +179,6 @@ public final class Journal {
         return wake;
     }
 
-    private void unpark() {
-        LockSupport.unpark(thread);
-    }
-
     private void declineAll() {
         for (Tail tail = waiting.poll(); tail != null; tail = waiting.poll()) {
             tail.onDeclined();
@@ -175,39 +186,75 @@ public final class Journal {
     }
 
     /** A failed write is never repeated: the next fsync could succeed without it. The frames before it stay valid. */
-    private void run() {
-        List<Tail> copied = new ArrayList<>();
-        try (RingFile file = new RingFile(path)) {
-            ByteBuffer frame = ByteBuffer.allocateDirect(Frames.MAX_BYTES);
-            file.writeHeader(header);
-            DurableFiles.forceDirectory(
-                    Objects.requireNonNull(path.toAbsolutePath().getParent()));
-            isReady = true;
-            while (!hasEnded) {
-                if (waiting.isEmpty()) {
-                    LockSupport.parkNanos(this, checkpoints.idleNanos());
-                } else if (hasRoom(file, frame)) {
-                    file.requireLinked();
-                    commit(file, frame, copied);
-                } else {
-                    declineAll();
-                }
-                checkpoint(file);
+    private long step() {
+        boolean continues = false;
+        try {
+            continues = advance(output == null ? begin() : output);
+        } catch (IOException | RuntimeException | OutOfMemoryError failed) {
+            LOGGER.error("Failed to write {}; until a restart, each log fsyncs its own writes", path, failed);
+            refuseTails();
+            checkpoints.finish();
+        } finally {
+            if (!continues) {
+                end();
             }
+        }
+        if (!continues) {
+            return StoreHost.Loop.END;
+        }
+        return waiting.isEmpty() && !hasEnded ? checkpoints.idleNanos() : 0;
+    }
+
+    private Output begin() throws IOException {
+        Output opened = new Output(ByteBuffer.allocateDirect(Frames.MAX_BYTES), new RingFile(path));
+        output = opened;
+        opened.file().writeHeader(header);
+        DurableFiles.forceDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent()));
+        isReady = true;
+        return opened;
+    }
+
+    /** Writes at most one frame. Returns false once the journal is closed. */
+    private boolean advance(Output to) throws IOException {
+        RingFile file = to.file();
+        if (hasEnded) {
             if (!isAbandoned && checkpoints.finish()) {
                 file.writeHeader(header.at(nextLap(head)).withRingBytes(0));
                 file.shrink();
             }
-        } catch (IOException | RuntimeException | OutOfMemoryError failed) {
-            LOGGER.error("Failed to write {}; until a restart, each log fsyncs its own writes", path, failed);
-            isReady = false;
-            checkpoints.finish();
-        } finally {
-            isReady = false;
-            hasEnded = true;
-            copied.forEach(Tail::onDeclined);
-            declineAll();
-            checkpoints.stop();
+            return false;
+        }
+        if (!waiting.isEmpty()) {
+            if (hasRoom(file, to.frame())) {
+                file.requireLinked();
+                commit(file, to.frame());
+            } else {
+                declineAll();
+            }
+        }
+        checkpoint(file);
+        return true;
+    }
+
+    private void refuseTails() {
+        isReady = false;
+        hasEnded = true;
+        copied.forEach(Tail::onDeclined);
+        copied.clear();
+        declineAll();
+    }
+
+    private void end() {
+        refuseTails();
+        checkpoints.stop();
+        Output opened = output;
+        output = null;
+        try {
+            if (opened != null) {
+                opened.file().close();
+            }
+        } catch (IOException failed) {
+            LOGGER.warn("Failed to close {}", path, failed);
         }
     }
 
@@ -220,21 +267,26 @@ public final class Journal {
         checkpoints.startIfDue(head, head - header.checkpoint() >= header.capacity() / 4);
     }
 
-    /** Whether the largest frame would overwrite none that a replay needs, and the file has its blocks. */
+    /** Whether the largest frame would overwrite one that a replay needs. */
+    private boolean isFull() {
+        return head + Frames.MAX_BYTES - header.checkpoint() > header.capacity();
+    }
+
+    /** Whether the ring can take the largest frame, and the file has its blocks. */
     private boolean hasRoom(RingFile file, ByteBuffer scratch) throws IOException {
         long capacity = header.capacity();
-        if (head + Frames.MAX_BYTES - header.checkpoint() > capacity) {
+        if (isFull()) {
             return false;
         }
         while (file.ringBytes() < Math.min(capacity, head % capacity + Frames.MAX_BYTES)) {
-            if (System.nanoTime() - growsAtNanos < 0) {
+            if (host.nanoTime() - growsAtNanos < 0) {
                 return false;
             }
             if (grow(file, scratch)) {
                 header = header.withRingBytes(file.ringBytes());
                 file.writeHeader(header);
             } else {
-                growsAtNanos = System.nanoTime() + GROWTH_RETRY_NANOS;
+                growsAtNanos = host.nanoTime() + GROWTH_RETRY_NANOS;
             }
         }
         return true;
@@ -253,7 +305,7 @@ public final class Journal {
         }
     }
 
-    private void commit(RingFile file, ByteBuffer frame, List<Tail> copied) throws IOException {
+    private void commit(RingFile file, ByteBuffer frame) throws IOException {
         frame.clear().position(Frames.HEAD_BYTES);
         while (frame.remaining() >= JournalEntry.HEAD_BYTES + TAIL_MAX_BYTES) {
             Tail tail = waiting.poll();
