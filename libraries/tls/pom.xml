@@ -5,6 +5,7 @@
   <artifactId>tidemark-tls</artifactId>
   <name>Tidemark: TLS</name>
   <dependencies>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-base</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>

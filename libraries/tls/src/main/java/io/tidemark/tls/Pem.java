@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.tls;
 
+import io.tidemark.text.TextFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -26,7 +26,6 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.commons.io.ByteOrderMark;
-import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads PEM files (RFC 7468). Text outside the blocks, a byte order mark, indentation and CRLF line endings are ignored. UTF-16 is accepted. */
@@ -149,16 +148,11 @@ public final class Pem {
     /** UTF-8, or UTF-16 with a byte order mark, which is how Windows PowerShell saves a command's output. */
     static String text(Path file) throws TlsException {
         byte[] bytes = read(file);
-        try (BOMInputStream in = BOMInputStream.builder()
-                .setByteArray(bytes)
-                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
-                .get()) {
-            // Text outside the blocks, such as a bag's attributes, may have any encoding.
-            return new String(
-                    in.readAllBytes(), in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ByteOrderMark mark = TextFiles.byteOrderMark(bytes).orElse(null);
+        int start = mark == null ? 0 : mark.length();
+        Charset charset = mark == null ? StandardCharsets.UTF_8 : Charset.forName(mark.getCharsetName());
+        // Text outside the blocks, such as a bag's attributes, may have any encoding.
+        return new String(bytes, start, bytes.length - start, charset);
     }
 
     static byte[] read(Path file) throws TlsException {
