@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
+import io.tidemark.engine.log.chronicle.files.LogMark;
+import io.tidemark.engine.log.chronicle.files.MarkFile;
 import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.Segment;
 import java.io.IOException;
@@ -219,6 +221,9 @@ class JournalTest {
             }
         };
         assertThatThrownBy(store::start).hasMessageContaining("cannot replay the journal");
+        assertThat(MarkFile.read(store.directoryOf(0).resolve("mark")))
+                .as("whether the next recovery writes the pages of a failed fsync again")
+                .returns(failing == Operation.FORCE, LogMark::failed);
         store.faults = (operation, file) -> {};
         store.loseUnflushed();
         store.start();
@@ -350,6 +355,7 @@ class JournalTest {
             store.append(0, 10, 1000);
             return !store.commit(0);
         });
+        await().until(store.lastSegment(1)::isForced);
 
         store.cutPower();
         store.start();

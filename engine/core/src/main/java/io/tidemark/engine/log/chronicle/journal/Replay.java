@@ -136,7 +136,13 @@ final class Replay {
         Path segment = target.files.segment(target.segmentNumber);
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE);
                 MarkFile marks = MarkFile.open(target.files.mark())) {
-            channel.force(false);
+            try {
+                channel.force(false);
+            } catch (IOException failed) {
+                // The next replay writes only the entries again, and not the other pages that this fsync has dropped.
+                marks.noteFailure();
+                throw failed;
+            }
             LogMark mark = marks.newest();
             // A later segment may begin with a truncation.
             if (mark != null
