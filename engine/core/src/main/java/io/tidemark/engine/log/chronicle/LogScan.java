@@ -243,9 +243,10 @@ final class LogScan {
         }
     }
 
+    /** Whether the bytes behind the segment's end have been judged before, such as a torn write by the first recovery of this boot. */
     private boolean endsAsMarked(Segment segment) {
         return mark != null
-                && mark.clean()
+                && (mark.clean() || (mark.rollNext() && !mark.damaged() && isSameLife(mark)))
                 && mark.segmentNumber() == segment.number()
                 && mark.endPosition() == segment.endPosition();
     }

@@ -272,7 +272,7 @@ final class LogState {
 
     /** Raises the log start, writing the mark before publishing the view. */
     synchronized void raiseStart(LogView next) throws IOException {
-        writeMark(next, 0, false);
+        writeMark(next, false);
         view = next;
     }
 
@@ -282,7 +282,7 @@ final class LogState {
             markFile.reopen();
             fsyncedEndOffset = endOffset;
             journaled(forced, endOffset);
-            writeMark(view, 0, false);
+            writeMark(view, false);
         }
     }
 
@@ -310,8 +310,7 @@ final class LogState {
     }
 
     synchronized void mark(boolean clean) throws IOException {
-        SegmentSpan last = view.last();
-        writeMark(view, last == null ? 0 : last.segment().endPosition(), clean);
+        writeMark(view, clean);
     }
 
     /** Fsyncs the mark, and a new log's other first files, without which no recovery would find it. */
@@ -338,13 +337,13 @@ final class LogState {
         }
     }
 
-    private void writeMark(LogView marked, long endPosition, boolean clean) throws IOException {
+    private void writeMark(LogView marked, boolean clean) throws IOException {
         SegmentSpan last = marked.last();
         markFile.write(new LogMark(
                 last == null ? -1 : last.segment().number(),
                 fsyncedEndOffset,
                 marked.logStartOffset(),
-                endPosition,
+                last == null ? 0 : last.segment().endPosition(),
                 bootId,
                 clean,
                 rollNext,

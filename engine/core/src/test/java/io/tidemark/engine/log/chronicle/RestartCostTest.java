@@ -132,6 +132,22 @@ class RestartCostTest {
         assertThat(files.log().prefersDeferredEpoch()).isTrue();
     }
 
+    @Test
+    void aTornTailIsNoCorruptionAtTheNextRecoveryEither() throws IOException {
+        files.crash();
+        corruptTheTail();
+        files.startMachineAgain();
+        files.recover();
+        files.log().flush();
+
+        files.reopenAfterCrash();
+
+        assertThat(files.opened().detail()).isEmpty();
+        files.fill(1);
+        files.reopenAfterCrash();
+        assertThat(files.opened().detail()).isEmpty();
+    }
+
     private void corruptTheTail() throws IOException {
         files.flip(files.files().segment(0), files.records(0).get(4) + 500, 1);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param segmentNumber the last segment at the time; later truncations may lower the offsets
  * @param flushedEndOffset the log reaches at least this far
  * @param logStartOffset where the log starts
- * @param endPosition end of the last segment; meaningful when clean
+ * @param endPosition end of the last segment; meaningful with {@code clean} or {@code rollNext}
  * @param bootId the kernel boot in which it was written; 0 when unknown
  * @param clean whether the log was closed cleanly and nothing was written since
  * @param rollNext whether the next append must begin a segment with a truncation marker
