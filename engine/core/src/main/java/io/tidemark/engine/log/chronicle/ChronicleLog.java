@@ -374,6 +374,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         // Without a write, nothing else would report a failure of the background work.
         state.requireNoFailure();
         state.checkLastSegment();
+        journal.leaveIfIdle();
         housekeeping.catchUp();
         if (used || state.isClosed()) {
             used = false;

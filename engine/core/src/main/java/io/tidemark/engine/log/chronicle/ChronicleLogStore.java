@@ -250,7 +250,7 @@ public final class ChronicleLogStore implements LogStore {
     /** @throws DiskFullException if there is no space for the log's files; opening it can be retried */
     private Recovery recover(LogPlace place, boolean keeps) throws IOException {
         try {
-            return Recovery.run(place, journal, keeps);
+            return Recovery.run(place, journal, unsettled.contains(place.identity()), keeps);
         } catch (DiskFullException | DamagedLogException known) {
             throw known;
         } catch (IOException failed) {

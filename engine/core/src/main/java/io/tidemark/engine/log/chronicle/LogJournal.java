@@ -10,25 +10,40 @@ import io.tidemark.engine.log.chronicle.segment.Segment;
 import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One log's use of the journal. The journal only extends a segment whose name, earlier records and predecessors are fsynced, and
  * only once the mark has a ticket for it. Thread-safe.
  */
 final class LogJournal {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LogJournal.class);
+    /** Long, because the next ticket costs three fsyncs. */
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private final LogPlace place;
     private final LogState state;
     private final Journal journal;
     private final Runnable afterRead;
+    /** Held while the ticket changes. */
+    private final ReentrantLock ticketing = new ReentrantLock();
+
     private volatile @Nullable Enlisted enlisted;
     private volatile boolean wantsTicket;
 
-    /** Only the journal's thread changes the position. */
     private static final class Enlisted {
         private final Segment segment;
         private final long ticket;
+        /** Only the journal's thread changes it. */
         private volatile long copiedPosition;
+        /** Where the owner thread last saw the segment end, and since when. */
+        private long idlePosition = -1;
+
+        private long idleSinceNanos;
 
         Enlisted(Segment segment, long ticket) {
             this.segment = segment;
@@ -85,11 +100,40 @@ final class LogJournal {
             known.segment.force();
         }
         if (wantsTicket) {
-            enlist(forced.last());
+            ticketing.lock();
+            try {
+                enlist(forced.last());
+            } finally {
+                ticketing.unlock();
+            }
         }
     }
 
-    private synchronized void enlist(@Nullable SegmentSpan forced) throws IOException {
+    /** Gives up the ticket of a log without recent writes, so that a lost journal does not cast doubt on it. Owner thread. */
+    void leaveIfIdle() {
+        Enlisted known = enlisted;
+        if (known == null || state.isClosed()) {
+            return;
+        }
+        long nowNanos = place.parts().host().nanoTime();
+        if (known.idlePosition != known.segment.endPosition()) {
+            known.idlePosition = known.segment.endPosition();
+            known.idleSinceNanos = nowNanos;
+        } else if (nowNanos - known.idleSinceNanos >= IDLE_NANOS && known.segment.isForced() && ticketing.tryLock()) {
+            try {
+                if (enlisted == known) {
+                    enlisted = null;
+                    state.dropTicket();
+                }
+            } catch (IOException failed) {
+                LOGGER.debug("{}: the mark keeps its ticket until it is next written", state.name(), failed);
+            } finally {
+                ticketing.unlock();
+            }
+        }
+    }
+
+    private void enlist(@Nullable SegmentSpan forced) throws IOException {
         SegmentSpan last = state.view().last();
         Enlisted known = enlisted;
         if (forced == null
@@ -131,7 +175,10 @@ final class LogJournal {
             long from = known.durablePosition();
             long endOffset = view.logEndOffset();
             long to = known.segment.endPosition();
-            if (to - from > room.capacity() || !read(known.segment, room.limit((int) (to - from)), from)) {
+            // Bytes that were appended after the ticket was given up must not be written under it.
+            if (enlisted != known
+                    || to - from > room.capacity()
+                    || !read(known.segment, room.limit((int) (to - from)), from)) {
                 return null;
             }
             record = () -> {

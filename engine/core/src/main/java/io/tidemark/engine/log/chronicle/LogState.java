@@ -44,7 +44,7 @@ final class LogState {
     /** The same with the journal. */
     private volatile long flushedEndOffset;
 
-    private JournalTicket ticket;
+    private JournalTicket ticket = JournalTicket.NONE;
     private volatile long cleanedEndOffset;
     private volatile long cleaningEndOffset;
     private volatile @Nullable Throwable failure;
@@ -68,8 +68,6 @@ final class LogState {
         this.view = scanned.view();
         this.fsyncedEndOffset = scanned.flushedEndOffset();
         this.flushedEndOffset = scanned.flushedEndOffset();
-        LogMark found = markFile.newest();
-        this.ticket = found == null ? JournalTicket.NONE : found.ticket();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
         this.cleaningEndOffset = scanned.cleaningEndOffset();
         this.damaged = scanned.damaged() || scanned.hasCorruptRanges();
@@ -304,9 +302,10 @@ final class LogState {
         }
     }
 
-    /** From the next mark on, the log does not depend on a journal. */
-    synchronized void dropTicket() {
+    /** Once this mark or a later one is on disk, the log does not depend on a journal. */
+    synchronized void dropTicket() throws IOException {
         ticket = JournalTicket.NONE;
+        mark(false);
     }
 
     synchronized void mark(boolean clean) throws IOException {

@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.chronicle.files.DeletedLogs;
+import io.tidemark.engine.log.chronicle.files.JournalTicket;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.MarkFile;
 import io.tidemark.engine.log.chronicle.journal.Journal;
@@ -45,9 +46,10 @@ record Recovery(
     /**
      * Recovers a log, or creates it.
      *
+     * @param isUnsettled whether this process has closed the log without an fsync
      * @param keeps whether the log keeps corrupt records that have intact ones behind them, instead of ending at the first
      */
-    static Recovery run(LogPlace place, Journal journal, boolean keeps) throws IOException {
+    static Recovery run(LogPlace place, Journal journal, boolean isUnsettled, boolean keeps) throws IOException {
         Path directory = place.files().directory();
         boolean isNew = Files.notExists(directory);
         if (isNew) {
@@ -58,7 +60,7 @@ record Recovery(
         NewLog newLog = defers ? NewLog.begin(place.files()) : NewLog.find(place.files());
         MarkFile markFile = MarkFile.open(place.files().mark());
         try {
-            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog, journal, keeps);
+            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog, journal, isUnsettled, keeps);
         } catch (IOException | RuntimeException e) {
             markFile.close();
             throw e;
@@ -76,16 +78,17 @@ record Recovery(
                 state, empty.lastNumber(), manifest.entries(), List.of(), new Outcome(true, false, false, ""));
     }
 
-    private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog, Journal journal, boolean keeps)
+    private static Recovery run(
+            LogPlace place, MarkFile markFile, NewLog newLog, Journal journal, boolean isUnsettled, boolean keeps)
             throws IOException {
         SegmentFiles files = place.files();
         LogMark mark = markFile.newest();
         Manifest manifest = Manifest.load(files.manifest(), place.identity());
         files.setForeignAside();
-        // Within one boot, the segments have everything that the journal had.
-        boolean lacksJournal = mark != null && !LogScan.isSameLife(mark) && journal.hasLost(mark.ticket());
+        JournalTicket ticket = mark == null ? JournalTicket.NONE : mark.ticket();
         ScannedLog scanned = scan(place, manifest, mark, newLog, keeps);
-        if (lacksJournal) {
+        // Within one boot, the segments have everything that the journal had.
+        if (mark != null && !LogScan.isSameLife(mark) && journal.hasLost(ticket)) {
             scanned = scanned.lacking("the journal with its last records is missing or corrupt");
         }
         if (scanned.damaged()) {
@@ -95,9 +98,6 @@ record Recovery(
         boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
         boolean clean = hadNothing || scanned.asClosed();
         LogState state = new LogState(place, markFile, newLog, scanned);
-        if (lacksJournal) {
-            state.dropTicket();
-        }
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
         boolean hasFailed = mark != null && mark.failed();
         if (hasFailed) {
@@ -110,7 +110,12 @@ record Recovery(
         boolean resumes = manifestHolds && resumes(mark, scanned);
         boolean isTailTrusted = clean || (resumes && scanned.betweenAppends());
         state.rollNext(!isTailTrusted || scanned.hasCorruptRanges() || isRollOwed(mark, scanned));
-        markOpen(state, markFile, resumes);
+        // The new mark has no ticket. Unless a replay has fsynced the log's entries, that is left to do.
+        boolean settles = !ticket.equals(JournalTicket.NONE) && (isUnsettled || journal.hasLost(ticket));
+        if (settles) {
+            settle(scanned.view(), markFile);
+        }
+        markOpen(state, markFile, resumes && !settles);
         if (manifest == null) {
             // Before the manifest, so that an open which a shortage interrupts does it again.
             DurableFiles.forceDirectory(parent(files.directory()));
@@ -128,12 +133,21 @@ record Recovery(
         files.deleteOrphans();
         Outcome outcome = new Outcome(clean, scanned.damaged(), scanned.mayLackRecords(), detail(scanned));
         report(place, scanned, outcome);
-        return new Recovery(
-                state,
-                scanned.lastNumber(),
-                manifest.entries(),
-                scanned.leftovers().superseded(),
-                outcome);
+        List<Segment> superseded = scanned.leftovers().superseded();
+        return new Recovery(state, scanned.lastNumber(), manifest.entries(), superseded, outcome);
+    }
+
+    private static void settle(LogView view, MarkFile markFile) throws IOException {
+        try {
+            for (Segment segment : view.unforcedSegments()) {
+                segment.force();
+                segment.file().release();
+            }
+        } catch (IOException failed) {
+            // The next recovery must write the pages again.
+            markFile.noteFailure();
+            throw failed;
+        }
     }
 
     private static ScannedLog scan(

@@ -14,6 +14,7 @@ import io.tidemark.engine.log.chronicle.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.files.LogMark;
 import io.tidemark.engine.log.chronicle.files.MarkFile;
+import io.tidemark.engine.log.chronicle.files.StoreHost;
 import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.Segment;
 import io.tidemark.engine.log.chronicle.space.PortableSpace;
@@ -29,9 +30,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** A store of a few logs on a disk that keeps, in a power cut, only what was fsynced of segments, marks and the journal. */
@@ -42,6 +45,7 @@ final class JournaledStore {
     private static final long VOLUME_BYTES = 256L << 20;
 
     final AtomicLong freeBytes = new AtomicLong(VOLUME_BYTES);
+    final AtomicLong skippedNanos = new AtomicLong();
     final Map<String, AtomicInteger> fsyncs = new ConcurrentHashMap<>();
     volatile FaultyFiles.Faults faults = (operation, file) -> {};
 
@@ -60,7 +64,40 @@ final class JournaledStore {
     private ChronicleLogStore openStore() throws IOException {
         Volume volume = new Volume("test", () -> VOLUME_BYTES, freeBytes::get);
         return ChronicleLogStore.open(
-                new FaultyFiles(this::before).of(directory), new PortableSpace(() -> Long.MAX_VALUE), volume, null);
+                new FaultyFiles(this::before).of(directory),
+                new PortableSpace(() -> Long.MAX_VALUE),
+                volume,
+                new SkippingHost(),
+                null);
+    }
+
+    private final class SkippingHost implements StoreHost {
+        private final StoreHost system = StoreHost.system(System::currentTimeMillis);
+
+        @Override
+        public ExecutorService thread(String name) {
+            return system.thread(name);
+        }
+
+        @Override
+        public Loop loop(String name, LongSupplier step) {
+            return system.loop(name, step);
+        }
+
+        @Override
+        public long clockMs() {
+            return system.clockMs();
+        }
+
+        @Override
+        public long nanoTime() {
+            return system.nanoTime() + skippedNanos.get();
+        }
+
+        @Override
+        public long randomLong() {
+            return system.randomLong();
+        }
     }
 
     private void before(Operation operation, Path given) throws IOException {

@@ -51,7 +51,7 @@ final class SteppedLog {
                     }
                 },
                 host);
-        Recovery recovery = Recovery.run(place, journal, false);
+        Recovery recovery = Recovery.run(place, journal, false, false);
         outcome = recovery.outcome();
         log = new ChronicleLog(place, CONFIG, recovery, new OpenLogLimit(8), journal, () -> {});
     }
