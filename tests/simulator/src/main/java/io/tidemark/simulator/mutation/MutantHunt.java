@@ -53,7 +53,7 @@ public final class MutantHunt {
 
     // The class implements the interface, which comes from the platform in both loaders.
     @SuppressWarnings("unchecked")
-    private static LongFunction<@Nullable String> load(ClassLoader loader, String className) {
+    static LongFunction<@Nullable String> load(ClassLoader loader, String className) {
         try {
             return Class.forName(className, true, loader)
                     .asSubclass(LongFunction.class)
