@@ -14,7 +14,7 @@ public interface StoreHost {
     /** Runs tasks one at a time, in order. */
     ExecutorService thread(String name);
 
-    /** @param step returns the nanoseconds until it is due again, or {@link Loop#END} */
+    /** Repeats a step, which returns the nanoseconds until it is due again, or {@link Loop#END}. */
     Loop loop(String name, LongSupplier step);
 
     /** Milliseconds since 1970-01-01 UTC. */
