@@ -44,7 +44,7 @@ final class LogState {
     /** The same with the journal. */
     private volatile long flushedEndOffset;
 
-    private JournalTicket ticket;
+    private JournalTicket ticket = JournalTicket.NONE;
     private volatile long cleanedEndOffset;
     private volatile long cleaningEndOffset;
     private volatile @Nullable Throwable failure;
@@ -68,8 +68,6 @@ final class LogState {
         this.view = scanned.view();
         this.fsyncedEndOffset = scanned.flushedEndOffset();
         this.flushedEndOffset = scanned.flushedEndOffset();
-        LogMark found = markFile.newest();
-        this.ticket = found == null ? JournalTicket.NONE : found.ticket();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
         this.cleaningEndOffset = scanned.cleaningEndOffset();
         this.damaged = scanned.damaged() || scanned.hasCorruptRanges();
@@ -272,7 +270,7 @@ final class LogState {
 
     /** Raises the log start, writing the mark before publishing the view. */
     synchronized void raiseStart(LogView next) throws IOException {
-        writeMark(next, 0, false);
+        writeMark(next, false);
         view = next;
     }
 
@@ -282,7 +280,7 @@ final class LogState {
             markFile.reopen();
             fsyncedEndOffset = endOffset;
             journaled(forced, endOffset);
-            writeMark(view, 0, false);
+            writeMark(view, false);
         }
     }
 
@@ -304,14 +302,14 @@ final class LogState {
         }
     }
 
-    /** From the next mark on, the log does not depend on a journal. */
-    synchronized void dropTicket() {
+    /** Once this mark or a later one is on disk, the log does not depend on a journal. */
+    synchronized void dropTicket() throws IOException {
         ticket = JournalTicket.NONE;
+        mark(false);
     }
 
     synchronized void mark(boolean clean) throws IOException {
-        SegmentSpan last = view.last();
-        writeMark(view, last == null ? 0 : last.segment().endPosition(), clean);
+        writeMark(view, clean);
     }
 
     /** Fsyncs the mark, and a new log's other first files, without which no recovery would find it. */
@@ -338,13 +336,13 @@ final class LogState {
         }
     }
 
-    private void writeMark(LogView marked, long endPosition, boolean clean) throws IOException {
+    private void writeMark(LogView marked, boolean clean) throws IOException {
         SegmentSpan last = marked.last();
         markFile.write(new LogMark(
                 last == null ? -1 : last.segment().number(),
                 fsyncedEndOffset,
                 marked.logStartOffset(),
-                endPosition,
+                last == null ? 0 : last.segment().endPosition(),
                 bootId,
                 clean,
                 rollNext,
