@@ -47,7 +47,7 @@ final class RecordPrinter {
     /** Returns whether the output has taken the records. */
     boolean print(List<ConsumerRecord> records) throws IOException {
         int last = records.size() - 1;
-        return pipe == null || last == 0
+        return (pipe == null || last == 0)
                 ? write(records)
                 : write(records.subList(0, last)) && write(records.subList(last, last + 1));
     }

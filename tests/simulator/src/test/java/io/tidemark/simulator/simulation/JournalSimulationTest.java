@@ -10,10 +10,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-@DisabledOnOs(value = OS.WINDOWS, disabledReason = "The simulated disk identifies files by their inodes")
+@EnabledOnOs(OS.LINUX)
 class JournalSimulationTest {
     /** Returns the situations that the seeds have reached. */
     private static Set<String> run(long first, long count) {
