@@ -11,7 +11,7 @@ public final class ShareMutants {
     private static final String HOST = "request.share.";
     private static final String CLIENT = "io.tidemark.client.consumer.share.";
     private static final Site KEEPS_UNSEEN =
-            new Site(CLIENT + "ShareSession", "canGiveBack", new Change.Returns(false));
+            new Site(CLIENT + "ShareSession", "hasWaitedTooLong", new Change.Returns(false));
 
     private ShareMutants() {}
 

@@ -70,7 +70,7 @@ class TieredTransactionsTest {
                     SimTier.rawRead(key, offset, 1_000).clearIsolation().setMaxBytes(1);
             FetchedPartition raw = fetch(leader, request);
             ByteString committed = fetch(leader, request.setRawBatches(false)).getBatches();
-            FetchedPartition transfer = fetch(leader, request.setTransfer(true));
+            FetchedPartition transfer = fetch(leader, request.setTransfer(true).setKnowsRetractions(true));
             ByteBuffer batch = SimTier.batchesOf(raw).get(0);
             long producerId = RecordBatch.producerId(batch);
             if (RecordBatch.isControl(batch)) {

@@ -151,7 +151,7 @@ final class ShareSession<R> {
         for (Iterator<ShareDelivery<R>> records = ready.iterator(); records.hasNext(); ) {
             ShareDelivery<R> record = records.next();
             boolean isExpired = record.lockedUntilMs <= nowMs;
-            if (isExpired || !isWanted.test(record.partition.name().topic()) || nowMs >= keepReadyUntilMs) {
+            if (isExpired || !isWanted.test(record.partition.name().topic()) || hasWaitedTooLong(nowMs)) {
                 records.remove();
                 if (isExpired) {
                     counted.add(record);
@@ -165,6 +165,10 @@ final class ShareSession<R> {
             }
         }
         owner.failures().onUnseenLost(counted, "their locks have expired");
+    }
+
+    private boolean hasWaitedTooLong(long nowMs) {
+        return nowMs >= keepReadyUntilMs;
     }
 
     void acknowledge(ShareDelivery<R> record, ShareAcknowledgeType type) {

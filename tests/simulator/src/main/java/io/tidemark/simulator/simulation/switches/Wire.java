@@ -136,8 +136,10 @@ final class Wire {
 
     static CompletableFuture<FetchedPartition> read(
             SimBroker leader, ByteString topicId, int partition, long offset, int maxBytes, HistoryPosition copiedAt) {
-        FetchRequest.Builder request =
-                FetchRequest.newBuilder().setTransfer(true).setMaxBytes(maxBytes);
+        FetchRequest.Builder request = FetchRequest.newBuilder()
+                .setTransfer(true)
+                .setKnowsRetractions(true)
+                .setMaxBytes(maxBytes);
         request.addPartitionsBuilder()
                 .setTopicId(topicId)
                 .setPartition(partition)
