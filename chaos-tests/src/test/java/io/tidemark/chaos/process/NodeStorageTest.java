@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,12 +27,8 @@ class NodeStorageTest {
     @TempDir
     Path folder = Path.of("");
 
-    @BeforeEach
-    void isRoot() {
-        assumeTrue(Shell.isRoot(), "needs root");
-    }
-
     private NodeStorage storage(Storage kind) throws IOException {
+        assumeTrue(kind.isPossible(), "needs root, and the tools for that storage");
         NodePlan node = new NodePlan(1, folder, "127.0.0.1", NONE, "127.0.0.1", NONE);
         NodeStorage storage = new NodeStorage(node, kind);
         storage.create();

@@ -78,7 +78,7 @@ class RemainsTest {
 
     @Test
     void mountsOfADeadHarnessAreUndone() throws IOException, InterruptedException {
-        assumeTrue(Shell.isRoot(), "needs root");
+        assumeTrue(Storage.MEMORY.isPossible(), "needs root, and the right to mount");
         Path node = folder.resolve("node-1");
         Path data = Files.createDirectories(node.resolve("data"));
         Remains.own(node);
