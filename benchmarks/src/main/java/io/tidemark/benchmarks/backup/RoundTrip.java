@@ -7,13 +7,16 @@ import io.tidemark.benchmarks.peer.TidemarkSystem;
 import io.tidemark.cli.terminal.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.UUID;
 
 /** Backs a topic up into a new repository, restores it under another name, and deletes that copy. */
-record RoundTrip(TidemarkSystem cluster, TopicSpec topic, long records, Path repository) {
+record RoundTrip(TidemarkSystem cluster, TopicSpec topic, long records, Path repositories) {
     record Turn(double megabytes, double compression, double backupSeconds, double restoreSeconds) {}
 
     Turn run() throws IOException, InterruptedException {
-        TemporaryDirectory.delete(repository);
+        // A backup refuses a location that it has used, if that is empty now.
+        TemporaryDirectory.delete(repositories);
+        Path repository = repositories.resolve(UUID.randomUUID().toString());
         BackupProcess.Finished backup = BackupProcess.run(cluster, repository, "run", "--topic", topic.name());
         String copy = topic.name() + "-copy";
         BackupProcess.Finished restore =

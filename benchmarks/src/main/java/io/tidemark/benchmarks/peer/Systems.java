@@ -27,7 +27,8 @@ public final class Systems {
             "tidemark-kafka-tls",
             "kafka-tls",
             Comparison.RELEASE,
-            "tidemark-kafka-release");
+            "tidemark-kafka-release",
+            "tidemark-kafka-replicated-release");
 
     private Systems() {}
 

@@ -152,7 +152,7 @@ public final class TidemarkSystem implements LogSystem {
         Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", machines.size() == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
-        configs.put("durability", name.endsWith("-replicated") ? "replicated" : "flushed");
+        configs.put("durability", name.contains("-replicated") ? "replicated" : "flushed");
         Waiting.until("topic " + topic.name(), limit, () -> {
             processes.requireAlive();
             return isCreated(topic, configs);
@@ -191,9 +191,9 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private boolean isDeleted(String topic) {
-        admin().listTopics().stream()
-                .filter(each -> each.getName().equals(topic))
-                .forEach(admin()::purgeTopic);
+        if (admin().listTopics().stream().anyMatch(each -> each.getName().equals(topic))) {
+            admin().deleteTopic(topic);
+        }
         return true;
     }
 
@@ -361,6 +361,7 @@ public final class TidemarkSystem implements LogSystem {
                 .clusterId(clusterId)
                 .metricsListener(address(nodeId, 2))
                 .settings();
+        settings.put("delete.grace.ms", "0");
         Machine machine = machines.get(nodeId - 1);
         if (!machine.rack().isEmpty()) {
             settings.put("broker.rack", machine.rack());
