@@ -73,6 +73,12 @@ public record ControllerTerms(ClusterImage image) {
         return position.getIndex() == endIndex && next.getValue().getFollowsStop() ? Fate.LAST_BEFORE_STOP : Fate.KEPT;
     }
 
+    /** Whether the position is part of this history. No leader epoch that had begun by then has been repeated. */
+    public boolean keeps(HistoryPosition position) {
+        Fate fate = fate(position);
+        return fate == Fate.KEPT || fate == Fate.LAST_BEFORE_STOP;
+    }
+
     /** The cluster lacks every record that it had in the position's term and that arrived after this time; empty if none is known. */
     public OptionalLong lostAfterMs(HistoryPosition position) {
         Fate fate = fate(position);

@@ -241,6 +241,7 @@ public final class TopicAccess {
     void describeHistory(HistoryPosition copiedAt, TransferInfo.Builder info) {
         ControllerTerms terms = new ControllerTerms(image.get());
         Optional.ofNullable(terms.position()).ifPresent(info::setPosition);
+        info.setKeepsCopiedAt(terms.keeps(copiedAt));
         terms.lostAfterMs(copiedAt).ifPresent(info::setLostAfterMs);
     }
 

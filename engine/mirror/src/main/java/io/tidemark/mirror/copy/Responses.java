@@ -32,6 +32,7 @@ final class Responses {
 
     static SourceResponse.Records ofRecords(SourceRead.Records records) {
         SourceRead.History history = records.history();
+        SourceRead.Lineage lineage = records.lineage();
         return new SourceResponse.Records(
                 Batches.split(records.batches()),
                 records.logStartOffset(),
@@ -42,7 +43,8 @@ final class Responses {
                                 history.arrivalTimesMs(),
                                 history.approximateEndOffset(),
                                 history.completeUntilMs(),
-                                history.compactedEndOffset()),
+                                history.compactedEndOffset(),
+                                lineage != null && lineage.keepsCopiedAt()),
                 records.session());
     }
 }

@@ -126,8 +126,9 @@ public sealed interface SourceRead {
      * @param position where it is now
      * @param lostAfterMs it lacks the batches that had been copied at the request's position and that arrived after this time; the
      *     highest value if it knows of none
+     * @param keepsCopiedAt whether it still has the request's position
      */
-    record Lineage(HistoryPosition position, long lostAfterMs) {}
+    record Lineage(HistoryPosition position, long lostAfterMs, boolean keepsCopiedAt) {}
 
     /** Why a read failed. */
     enum Cause {

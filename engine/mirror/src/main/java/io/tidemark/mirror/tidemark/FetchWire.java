@@ -84,7 +84,9 @@ public final class FetchWire {
     private static SourceRead.@Nullable Lineage lineage(TransferInfo info) {
         return info.hasPosition()
                 ? new SourceRead.Lineage(
-                        info.getPosition(), info.hasLostAfterMs() ? info.getLostAfterMs() : Long.MAX_VALUE)
+                        info.getPosition(),
+                        info.hasLostAfterMs() ? info.getLostAfterMs() : Long.MAX_VALUE,
+                        info.getKeepsCopiedAt())
                 : null;
     }
 

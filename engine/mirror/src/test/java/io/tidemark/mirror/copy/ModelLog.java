@@ -138,7 +138,9 @@ final class ModelLog {
         HistoryPosition now =
                 HistoryPosition.newBuilder().setTermId(restarts + 1L).build();
         boolean isEarlier = position.copiedAt() != null && !now.equals(position.copiedAt());
-        return lostAfterMs == null ? null : new SourceRead.Lineage(now, isEarlier ? lostAfterMs : Long.MAX_VALUE);
+        return lostAfterMs == null
+                ? null
+                : new SourceRead.Lineage(now, isEarlier ? lostAfterMs : Long.MAX_VALUE, false);
     }
 
     private EpochHistory epochs() {

@@ -84,8 +84,14 @@ public final class PartitionCapture {
     public BackupSource.Position position() {
         SourceFollower.Position next =
                 follower.position(offset(), scanOffset < 0 ? timeline.resume().leaderEpoch() : -1);
+        BatchMark last = follower.isChecking() ? timeline.resume().lastBatch() : null;
         return new BackupSource.Position(
-                topic.id(), topic.name(), timeline.partition(), next.offset(), next.lastEpoch());
+                topic.id(),
+                topic.name(),
+                timeline.partition(),
+                next.offset(),
+                next.lastEpoch(),
+                last == null ? null : last.epochId());
     }
 
     public boolean isCompleteUntil(long timeMs) {
@@ -166,7 +172,8 @@ public final class PartitionCapture {
                         records.batches().stream().map(ArrivedBatch::arrivalMs).toList(),
                         records.approximateEndOffset(),
                         records.completeUntilMs(),
-                        records.compactedEndOffset()),
+                        records.compactedEndOffset(),
+                        records.identity().keepsEpoch()),
                 records.session());
     }
 

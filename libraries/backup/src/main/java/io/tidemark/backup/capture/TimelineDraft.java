@@ -9,6 +9,7 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
+import io.tidemark.client.transfer.EpochId;
 import io.tidemark.client.transfer.OffsetsLog;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.CompactedBatches;
@@ -166,6 +167,8 @@ final class TimelineDraft {
     /** Returns the batches to store. */
     List<ArrivedBatch> append(BackupSource.Records read, boolean compacted, long nowMs) {
         List<ArrivedBatch> stored = new ArrayList<>(read.batches().size());
+        EpochId keptId = lastBatch == null ? null : lastBatch.epochId();
+        int keptEpoch = leaderEpoch;
         boolean lacksOnlyTimes = read.cleanedEndOffset() > 0
                 && read.batches().stream().map(ArrivedBatch::batch).noneMatch(TimelineDraft::isSparse);
         for (ArrivedBatch arrived : read.batches()) {
@@ -191,6 +194,13 @@ final class TimelineDraft {
             // A placeholder has one arrival time for many batches.
             gaps.onReached(endOffset, CompactedBatches.isPlaceholder(batch) ? nowMs : arrived.arrivalMs());
             stored.add(new ArrivedBatch(batch, arrived.arrivalMs()));
+        }
+        if (lastBatch != null) {
+            // The earliest id survives the most rollbacks.
+            lastBatch = lastBatch.withEpochId(
+                    keptId != null && leaderEpoch == keptEpoch
+                            ? keptId
+                            : read.identity().now());
         }
         approximateEndOffset = Math.max(approximateEndOffset, read.approximateEndOffset());
         if (read.completeUntilMs() > 0) {

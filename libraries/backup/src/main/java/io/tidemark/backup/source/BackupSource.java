@@ -3,6 +3,7 @@ package io.tidemark.backup.source;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.client.transfer.EpochId;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.ClusterHistory;
@@ -32,8 +33,25 @@ public interface BackupSource extends AutoCloseable {
      * Where to continue reading a partition.
      *
      * @param lastLeaderEpoch the epoch of the batch before {@code offset}, or -1
+     * @param epochId that of the last stored batch, for a read that compares histories; else null
      */
-    record Position(UUID topicId, String topic, int partition, long offset, int lastLeaderEpoch) {}
+    record Position(
+            UUID topicId,
+            String topic,
+            int partition,
+            long offset,
+            int lastLeaderEpoch,
+            @Nullable EpochId epochId) {}
+
+    /**
+     * How a response identifies leader epochs.
+     *
+     * @param now an id for every epoch that has begun; null if the source has none
+     * @param keepsEpoch whether the source has recognized the id in the position
+     */
+    record Identity(@Nullable EpochId now, boolean keepsEpoch) {
+        public static final Identity NONE = new Identity(null, false);
+    }
 
     /** The result for one position. */
     sealed interface Read {}
@@ -60,9 +78,10 @@ public interface BackupSource extends AutoCloseable {
             long completeUntilMs,
             long compactedEndOffset,
             @Nullable ReadSession session,
-            boolean hasOpenTransaction)
+            boolean hasOpenTransaction,
+            Identity identity)
             implements Read {
-        /** Without an open transaction. */
+        /** Without an open transaction or an identity. */
         public Records(
                 List<ArrivedBatch> batches,
                 long logStartOffset,
@@ -81,7 +100,8 @@ public interface BackupSource extends AutoCloseable {
                     completeUntilMs,
                     compactedEndOffset,
                     session,
-                    false);
+                    false,
+                    Identity.NONE);
         }
 
         /** These records without the first batch. */
@@ -95,7 +115,8 @@ public interface BackupSource extends AutoCloseable {
                     completeUntilMs,
                     compactedEndOffset,
                     session,
-                    hasOpenTransaction);
+                    hasOpenTransaction,
+                    identity);
         }
     }
 

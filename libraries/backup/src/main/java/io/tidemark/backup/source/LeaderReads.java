@@ -7,11 +7,14 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.source.BackupSource.Position;
 import io.tidemark.backup.source.BackupSource.Read;
 import io.tidemark.client.metadata.CallFault;
+import io.tidemark.client.transfer.EpochId;
 import io.tidemark.client.transfer.RawBatches;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.v1.HistoryPosition;
+import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.TransferReads;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -64,6 +67,7 @@ final class LeaderReads implements AutoCloseable {
     }
 
     private static Read records(ReadResult result) {
+        TransferInfo info = result.response().getTransfer();
         RawBatches raw = result.batches();
         Iterator<Long> times = raw.arrivalTimesMs().iterator();
         List<ArrivedBatch> batches = new ArrayList<>();
@@ -77,23 +81,29 @@ final class LeaderReads implements AutoCloseable {
                 result.committedUntilMs(),
                 result.compactedEndOffset(),
                 result.status() == ReadResult.Status.OK ? result.session() : null,
-                result.lastStableOffset() < result.highWatermark());
+                result.lastStableOffset() < result.highWatermark(),
+                new BackupSource.Identity(
+                        info.hasPosition() ? EpochId.of(info.getPosition()) : null, info.getKeepsCopiedAt()));
     }
 
     private static ReadPosition toClient(Position position) {
+        EpochId id = position.epochId();
         return new ReadPosition(
                 new TransferPartition(position.topic(), TopicIds.bytes(position.topicId()), position.partition()),
                 position.offset(),
-                position.lastLeaderEpoch());
+                position.lastLeaderEpoch(),
+                id == null ? null : id.position());
     }
 
     private static Position fromClient(ReadPosition position) {
         TransferPartition partition = position.partition();
+        HistoryPosition copiedAt = position.copiedAt();
         return new Position(
                 TopicIds.of(partition.topicId()),
                 partition.topic(),
                 partition.partition(),
                 position.offset(),
-                position.lastEpoch());
+                position.lastEpoch(),
+                copiedAt == null ? null : EpochId.of(copiedAt));
     }
 }

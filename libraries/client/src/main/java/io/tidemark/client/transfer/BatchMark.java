@@ -6,6 +6,7 @@ import io.tidemark.record.CommitTimes;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a copier remembers of a batch in order to recognize it later, even after compaction.
@@ -13,8 +14,16 @@ import java.nio.ByteBuffer;
  * @param arrivalMs its exact arrival time; -1 if unknown
  * @param crc its checksum as an unsigned number; -1 if compaction has rewritten it
  * @param producer a hash of its producer id and sequence; 0 if it has no records, or a commit time in their place
+ * @param epochId that of its leader epoch; null if unknown, or if the copier stores it elsewhere
  */
-public record BatchMark(long baseOffset, long endOffset, long arrivalMs, long crc, int producer, Content content) {
+public record BatchMark(
+        long baseOffset,
+        long endOffset,
+        long arrivalMs,
+        long crc,
+        int producer,
+        Content content,
+        @Nullable EpochId epochId) {
     /** What is left of the batch. */
     public enum Content {
         /** At least one record. */
@@ -41,7 +50,8 @@ public record BatchMark(long baseOffset, long endOffset, long arrivalMs, long cr
                 count == 0 || stamped
                         ? 0
                         : 31 * Long.hashCode(RecordBatch.producerId(batch)) + RecordBatch.baseSequence(batch),
-                count > 0 ? Content.RECORDS : merged ? Content.NONE : Content.HEADER);
+                count > 0 ? Content.RECORDS : merged ? Content.NONE : Content.HEADER,
+                null);
     }
 
     /** The mark of a batch in a response whose arrival times are approximate below {@code approximateEndOffset}. */
@@ -51,7 +61,15 @@ public record BatchMark(long baseOffset, long endOffset, long arrivalMs, long cr
 
     /** For a copy that only knows its end, and a time after which none of its batches arrived. */
     public static BatchMark endingAt(long endOffset, long latestArrivalMs) {
-        return new BatchMark(endOffset - 1, endOffset, latestArrivalMs, -1, 0, Content.NONE);
+        return new BatchMark(endOffset - 1, endOffset, latestArrivalMs, -1, 0, Content.NONE, null);
+    }
+
+    public BatchMark withEpochId(@Nullable EpochId id) {
+        return new BatchMark(baseOffset, endOffset, arrivalMs, crc, producer, content, id);
+    }
+
+    BatchMark withoutTime() {
+        return new BatchMark(baseOffset, endOffset, -1, crc, producer, content, epochId);
     }
 
     /** Whether a log with this batch cannot also have {@code other}, which begins below this one's end. */

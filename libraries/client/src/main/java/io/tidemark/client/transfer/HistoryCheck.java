@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Leader epochs reveal a truncation. They do not reveal a cluster that was restarted from an older copy of its disks,
  * which counts through the same epochs again. So before a copier accepts anything from a new {@link ReadSession}, it
- * probes: it reads at {@link #probeOffset}, without a last epoch, and reports the outcome here. Usually one probe finds the
- * last copied batch again. Pure, and not thread-safe.
+ * probes: it reads at {@link #probeOffset}, without a last epoch, and reports the outcome here. If the source recognizes the {@link
+ * EpochId} of the last copied batch, its epoch decides. Otherwise the batch itself is compared. Pure, and not thread-safe.
  */
 public final class HistoryCheck {
     /** The outcome of a probe. */
@@ -35,6 +35,7 @@ public final class HistoryCheck {
      * @param session null for a source that cannot name one
      * @param first the first batch, if any, whose leader epoch is {@code firstEpoch}
      * @param completeUntilMs all batches after the response arrive after this time; 0 if unknown
+     * @param keepsEpoch whether the source has recognized the id of the copy's last leader epoch
      */
     public record Probe(
             @Nullable ReadSession session,
@@ -42,15 +43,14 @@ public final class HistoryCheck {
             int firstEpoch,
             long logStartOffset,
             long highWatermark,
-            long completeUntilMs) {}
+            long completeUntilMs,
+            boolean keepsEpoch) {}
 
     private enum Step {
         /** Not probing. */
         COPY,
         /** Reading the last copied batch, or the log start if that is higher. */
         LAST,
-        /** Reading the batch before a placeholder that covers the last copied one. */
-        PREVIOUS,
         /** Looking for the end of a log that is shorter than the copy. */
         END
     }
@@ -130,7 +130,11 @@ public final class HistoryCheck {
      * @param completeUntilMs the copy has everything that the source had at this time
      */
     public Verdict onProbe(Probe probe, int lastEpoch, long completeUntilMs) {
+        boolean isIdentified = probe.keepsEpoch() && lastEpoch >= 0;
         BatchMark copied = Objects.requireNonNull(last, "not probing");
+        if (isIdentified) {
+            copied = copied.withoutTime();
+        }
         BatchMark found = probe.first();
         ReadSession session = probe.session();
         if (session != null && session.equals(verified)) {
@@ -147,32 +151,24 @@ public final class HistoryCheck {
         } else if (found == null && probeOffset < copied.endOffset()) {
             return Verdict.WAITING;
         }
-        Verdict verdict = found != null && overlaps ? compare(probe, copied, found, lastEpoch) : Verdict.UNKNOWN;
+        Verdict verdict =
+                found != null && overlaps ? compare(probe, copied, found, lastEpoch, isIdentified) : Verdict.UNKNOWN;
         if (verdict == Verdict.UNKNOWN) {
             verdict = withoutEvidence(probe, copied, completeUntilMs);
         }
-        return verdict == Verdict.PENDING || verdict == Verdict.DIFFERENT ? verdict : accept(session, verdict);
+        return verdict == Verdict.DIFFERENT ? verdict : accept(session, verdict);
     }
 
-    private Verdict compare(Probe probe, BatchMark copied, BatchMark found, int lastEpoch) {
-        boolean timed = copied.isTimedLike(found);
-        if (found.endOffset() == copied.endOffset() && found.content() == BatchMark.Content.RECORDS) {
-            return lastEpoch < 0 || probe.firstEpoch() == lastEpoch ? Verdict.SAME : Verdict.DIFFERENT;
-        } else if (found.endOffset() == copied.endOffset()) {
-            // Older disks can have a log that was truncated since, with other and earlier batches at the same offsets.
-            boolean sameEpoch = lastEpoch < 0 || probe.firstEpoch() == lastEpoch;
-            boolean sameTime = copied.content() == BatchMark.Content.NONE || found.arrivalMs() == copied.arrivalMs();
-            return timed && sameEpoch && sameTime ? Verdict.SAME : Verdict.UNKNOWN;
-        } else if (found.endOffset() < copied.endOffset()) {
-            // An epoch that had begun when the copied batch arrived is the same epoch, not one that reuses its number.
-            // Ordinary reads check that it still reaches the end of the copy.
-            return timed && probe.firstEpoch() == lastEpoch ? Verdict.SAME : Verdict.UNKNOWN;
-        } else if (timed && found.baseOffset() > probe.logStartOffset()) {
-            // Compaction keeps the header of each epoch's first batch.
-            enter(Step.PREVIOUS, found.baseOffset() - 1);
-            return Verdict.PENDING;
+    private static Verdict compare(
+            Probe probe, BatchMark copied, BatchMark found, int lastEpoch, boolean isIdentified) {
+        boolean sameEpoch = lastEpoch < 0 || probe.firstEpoch() == lastEpoch;
+        boolean sameEnd = found.endOffset() == copied.endOffset();
+        if (isIdentified || (sameEnd && found.content() == BatchMark.Content.RECORDS)) {
+            return sameEpoch ? Verdict.SAME : Verdict.DIFFERENT;
         }
-        return Verdict.UNKNOWN;
+        // Older disks can have a log that was truncated since, with other and earlier batches at the same offsets.
+        boolean sameTime = copied.content() == BatchMark.Content.NONE || found.arrivalMs() == copied.arrivalMs();
+        return sameEnd && copied.isTimedLike(found) && sameEpoch && sameTime ? Verdict.SAME : Verdict.UNKNOWN;
     }
 
     /** Only the current leader can promise that nothing more arrives before a time, here that of the copied batch. */

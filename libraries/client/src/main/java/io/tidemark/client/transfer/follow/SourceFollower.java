@@ -213,7 +213,8 @@ public final class SourceFollower {
                         : RecordBatch.leaderEpoch(records.batches().get(0)),
                 records.logStartOffset(),
                 records.endOffset(),
-                known == null ? 0 : known.completeUntilMs());
+                known == null ? 0 : known.completeUntilMs(),
+                known != null && known.keepsEpoch());
         boolean isShorter = records.endOffset() < Objects.requireNonNull(last()).endOffset();
         return switch (history.onProbe(probe, copy.lastEpoch(), copy.completeUntilMs())) {
             case PENDING -> SourceEvent.CHECKING;

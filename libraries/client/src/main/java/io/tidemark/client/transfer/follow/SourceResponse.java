@@ -26,7 +26,8 @@ public sealed interface SourceResponse {
                                 read.batches().arrivalTimesMs(),
                                 read.batches().approximateEndOffset(),
                                 read.committedUntilMs(),
-                                read.compactedEndOffset()),
+                                read.compactedEndOffset(),
+                                read.response().getTransfer().getKeepsCopiedAt()),
                         read.session());
             case BELOW_START -> new BelowStart(read.logStartOffset());
             case DIVERGED -> new Diverged();
@@ -66,9 +67,14 @@ public sealed interface SourceResponse {
      * @param approximateEndOffset arrival times below this offset are approximate
      * @param completeUntilMs all later batches arrive after this time; 0 if unknown
      * @param compactedEndOffset how far the broker itself had compacted the log before the read
+     * @param keepsEpoch whether the source has recognized the id of the copy's last leader epoch
      */
     record History(
-            List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {}
+            List<Long> arrivalTimesMs,
+            long approximateEndOffset,
+            long completeUntilMs,
+            long compactedEndOffset,
+            boolean keepsEpoch) {}
 
     /** The offset is below the log start. */
     record BelowStart(long logStartOffset) implements SourceResponse {}

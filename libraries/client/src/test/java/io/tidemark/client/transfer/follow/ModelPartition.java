@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** One broker's log of a source partition. It remembers what it has trimmed and compacted, which a reader cannot see. */
 final class ModelPartition {
@@ -34,6 +35,10 @@ final class ModelPartition {
     final List<Batch> history = new ArrayList<>();
     private final Map<Batch, Fate> fates = new HashMap<>();
     private final TreeMap<Integer, Long> epochStarts = new TreeMap<>(Map.of(0, 0L));
+
+    /** What stands for the positions in the cluster's history: one for each election, shared with the copies of the disks. */
+    final List<Object> positions = new ArrayList<>(List.of(new Object()));
+
     long startOffset;
     private long compactedEndOffset;
     private long startedMs = 1;
@@ -43,6 +48,8 @@ final class ModelPartition {
         copy.history.addAll(history);
         copy.fates.putAll(fates);
         copy.epochStarts.putAll(epochStarts);
+        copy.positions.clear();
+        copy.positions.addAll(positions);
         copy.startOffset = startOffset;
         copy.compactedEndOffset = compactedEndOffset;
         copy.startedMs = startedMs;
@@ -60,6 +67,7 @@ final class ModelPartition {
     /** Elects a leader that has this many batches. */
     void elect(int batches) {
         int epoch = epochStarts.lastKey() + 1;
+        positions.add(new Object());
         history.subList(batches, history.size()).clear();
         epochStarts.values().removeIf(offset -> offset > endOffset());
         epochStarts.put(epoch, endOffset());
@@ -90,7 +98,12 @@ final class ModelPartition {
     }
 
     /** Responds as a leader that can promise completeness until a time. */
-    Served read(SourceFollower.Position position, int batchesMax, String connection, long leadsUntilMs) {
+    Served read(
+            SourceFollower.Position position,
+            int batchesMax,
+            String connection,
+            long leadsUntilMs,
+            @Nullable Object epochId) {
         if (position.offset() < startOffset) {
             return new Served(new SourceResponse.BelowStart(startOffset));
         } else if (position.lastEpoch() > epochStarts.lastKey()) {
@@ -121,7 +134,8 @@ final class ModelPartition {
                         batches,
                         startOffset,
                         endOffset(),
-                        new SourceResponse.History(arrivalsMs, 0, completeUntilMs, compactedEndOffset),
+                        new SourceResponse.History(
+                                arrivalsMs, 0, completeUntilMs, compactedEndOffset, positions.contains(epochId)),
                         new ReadSession(connection, epochStarts.lastKey(), startedMs)),
                 kept);
     }

@@ -79,6 +79,10 @@ class SourceFollowerTest {
         /** Those whose replacements were still unread when the reader restarted without stored state. */
         private final Set<Batch> forgotten = new HashSet<>();
 
+        /** Every other source names no positions, as those of older releases do. */
+        private final boolean hasPositions;
+
+        private @Nullable Object epochId;
         private boolean sourceEndedEarlier;
         private boolean sourceStartedEarlier;
         private long startOffset;
@@ -90,6 +94,7 @@ class SourceFollowerTest {
         History(long seed, boolean awaitsProof, Set<SourceEvent> seen) {
             this.random = new SplittableRandom(seed);
             this.awaitsProof = awaitsProof;
+            this.hasPositions = seed % 2 == 0;
             this.seen = seen;
             this.follower = newFollower();
         }
@@ -216,7 +221,8 @@ class SourceFollowerTest {
             SourceFollower.Position position = follower.position(endOffset, lastEpoch);
             ModelPartition.Served served = isGone
                     ? new ModelPartition.Served(new SourceResponse.Failed(true))
-                    : broker.read(position, batchesMax, "c" + connection, readsDeposed ? deposedMs - 1 : nowMs);
+                    : broker.read(
+                            position, batchesMax, "c" + connection, readsDeposed ? deposedMs - 1 : nowMs, epochId);
             isGone = false;
             SourceFollower.Finding finding = follower.classify(served.response(), copy(), nowMs);
             trace.add(position.offset() + "/" + position.lastEpoch() + " " + finding.event());
@@ -252,7 +258,12 @@ class SourceFollowerTest {
                     assertThat(broker.history).anyMatch(batch -> broker.fate(batch) == ModelPartition.Fate.EXPIRED);
                     beginAt(0);
                 }
-                case EVIDENCE_COMPACTED -> beginAt(0);
+                case EVIDENCE_COMPACTED -> {
+                    assertThat(broker.positions.contains(epochId) && replaced.isEmpty())
+                            .as("doubts a source that knows its epoch")
+                            .isFalse();
+                    beginAt(0);
+                }
                 case EVIDENCE_DELETED -> {
                     assertThat(broker.startOffset).isGreaterThanOrEqualTo(endOffset);
                     beginAt(0);
@@ -275,6 +286,9 @@ class SourceFollowerTest {
                         .filter(each -> broker.fate(each) == ModelPartition.Fate.REPLACED)
                         .forEach(each -> replaced.put(each, broker.endOffset()));
                 endOffset = RecordBatch.endOffset(batch);
+                if (hasPositions && lastEpoch != RecordBatch.leaderEpoch(batch)) {
+                    epochId = broker.positions.get(broker.positions.size() - 1);
+                }
                 lastEpoch = RecordBatch.leaderEpoch(batch);
                 cleanedEndOffset = Math.min(cleanedEndOffset, known.compactedEndOffset());
                 if (byEndOffset.containsKey(endOffset)) {
@@ -296,6 +310,7 @@ class SourceFollowerTest {
             sourceEndedEarlier = false;
             sourceStartedEarlier = false;
             tip = null;
+            epochId = null;
             startOffset = offset;
             endOffset = offset;
             lastEpoch = -1;
