@@ -152,14 +152,18 @@ final class RecordCodec {
     }
 
     static io.tidemark.v1.RecoveryState write(RecoveryState state) {
-        return state == RecoveryState.RECOVERING
-                ? io.tidemark.v1.RecoveryState.RECOVERY_STATE_RECOVERING
-                : io.tidemark.v1.RecoveryState.RECOVERY_STATE_RECOVERED;
+        return switch (state) {
+            case RECOVERED -> io.tidemark.v1.RecoveryState.RECOVERY_STATE_RECOVERED;
+            case RECOVERING -> io.tidemark.v1.RecoveryState.RECOVERY_STATE_RECOVERING;
+            case UNFLUSHED -> io.tidemark.v1.RecoveryState.RECOVERY_STATE_UNFLUSHED;
+        };
     }
 
     static RecoveryState read(io.tidemark.v1.RecoveryState message) {
-        return message == io.tidemark.v1.RecoveryState.RECOVERY_STATE_RECOVERING
-                ? RecoveryState.RECOVERING
-                : RecoveryState.RECOVERED;
+        return switch (message) {
+            case RECOVERY_STATE_RECOVERING -> RecoveryState.RECOVERING;
+            case RECOVERY_STATE_UNFLUSHED -> RecoveryState.UNFLUSHED;
+            default -> RecoveryState.RECOVERED;
+        };
     }
 }

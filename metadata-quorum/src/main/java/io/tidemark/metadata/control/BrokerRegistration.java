@@ -162,7 +162,7 @@ final class BrokerRegistration {
                     key,
                     draft,
                     self,
-                    mayHaveLost(key) || lostPowerWhileRecovering(partition) ? self : List.of());
+                    mayHaveLost(key, partition) || lostPowerWhileRecovering(partition) ? self : List.of());
         }
     }
 
@@ -183,11 +183,11 @@ final class BrokerRegistration {
                 && cluster.before().featureLevel() >= FeatureLevel.METADATA_TABLES;
     }
 
-    private boolean mayHaveLost(PartitionKey key) {
+    private boolean mayHaveLost(PartitionKey key, PartitionImage partition) {
         if (everythingUnclean || uncleanPartitions.contains(key)) {
             return true;
         }
-        return command.lossy() && !cluster.configs(key.topicId()).wasAlwaysFlushed();
+        return command.lossy() && !DurabilitySwitch.isAllOnDisk(cluster.configs(key.topicId()), partition);
     }
 
     private Decision registered(long brokerEpoch) {

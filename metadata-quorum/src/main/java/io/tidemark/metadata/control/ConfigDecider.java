@@ -54,11 +54,11 @@ final class ConfigDecider {
                 return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, lockout);
             }
         }
-        topics.forEach(topicId -> noteSwitch(cluster, topicId));
         sites = SiteChange.begin(cluster);
         for (UUID topicId : topics) {
             TopicImage topic = Objects.requireNonNull(cluster.before().topics().get(topicId));
-            cluster.forEachPartition(topic, (key, partition) -> adapt(topic, key, partition));
+            boolean isSwitched = DurabilitySwitch.begin(cluster, topicId);
+            cluster.forEachPartition(topic, (key, partition) -> adapt(topic, key, partition, isSwitched));
         }
         if (rackProblem != null) {
             return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, rackProblem);
@@ -113,16 +113,11 @@ final class ConfigDecider {
         }
     }
 
-    /** Permanently marks a topic that the command switches to flushed, because its earlier records may not be on disk (R59). */
-    static void noteSwitch(ClusterDraft cluster, UUID topicId) {
-        boolean wasFlushed = TopicConfigs.of(cluster.before(), topicId).durability() == Durability.FLUSHED;
-        if (!wasFlushed && cluster.configs(topicId).durability() == Durability.FLUSHED) {
-            cluster.setTopicConfig(topicId, TopicConfigs.DURABILITY_SWITCHED, "true");
-        }
-    }
-
-    private void adapt(TopicImage topic, PartitionKey key, PartitionImage partition) {
+    private void adapt(TopicImage topic, PartitionKey key, PartitionImage partition, boolean isSwitched) {
         PartitionDraft draft = new PartitionDraft(partition);
+        if (isSwitched) {
+            DurabilitySwitch.awaitFlush(draft);
+        }
         if (sites != null) {
             sites.apply(topic, key, draft);
         }

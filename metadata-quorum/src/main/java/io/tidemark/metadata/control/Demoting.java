@@ -53,7 +53,7 @@ final class Demoting {
         cluster.forEachPartition((key, partition) -> {
             if (!partition.isr().contains(brokerId)
                     || !partition.hasLeader()
-                    || partition.recovery() != RecoveryState.RECOVERED) {
+                    || partition.recovery() == RecoveryState.RECOVERING) {
                 return;
             }
             PartitionDraft draft = partition.leader() == brokerId

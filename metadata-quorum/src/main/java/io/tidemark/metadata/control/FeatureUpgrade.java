@@ -4,6 +4,7 @@ package io.tidemark.metadata.control;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.wire.ReservedNames;
 import java.util.List;
@@ -53,7 +54,15 @@ final class FeatureUpgrade {
                 && level >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS) {
             Reassignment.completeAllReady(cluster);
         }
-        cluster.before().topics().keySet().forEach(topicId -> ConfigDecider.noteSwitch(cluster, topicId));
+        for (TopicImage topic : cluster.before().topics().values()) {
+            if (DurabilitySwitch.begin(cluster, topic.topicId())) {
+                cluster.forEachPartition(topic, (key, partition) -> {
+                    PartitionDraft draft = new PartitionDraft(partition);
+                    DurabilitySwitch.awaitFlush(draft);
+                    cluster.put(key, draft);
+                });
+            }
+        }
         return cluster.done();
     }
 }

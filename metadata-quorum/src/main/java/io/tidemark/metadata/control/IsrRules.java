@@ -80,7 +80,7 @@ final class IsrRules {
                 && newIsr.contains(senderId)
                 && new TreeSet<>(newIsr).size() == newIsr.size()
                 && !(recovering && newIsr.size() > 1)
-                && !(recovering && partition.recovery() == RecoveryState.RECOVERED);
+                && (proposal.recovery() == RecoveryState.RECOVERED || proposal.recovery() == partition.recovery());
     }
 
     /** Registered in the incarnation that the leader saw fetching, and allowed in (guard G29). */

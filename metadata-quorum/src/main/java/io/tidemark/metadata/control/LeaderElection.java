@@ -157,7 +157,7 @@ final class LeaderElection {
     static boolean electPreferred(ClusterDraft cluster, PartitionDraft partition, @Nullable SiteLayout sites) {
         for (int preferred : preferred(partition.replicas, partition.leader, sites)) {
             if (partition.leader != preferred
-                    && partition.recovery == RecoveryState.RECOVERED
+                    && partition.recovery != RecoveryState.RECOVERING
                     && partition.isr.contains(preferred)
                     && cluster.takesLeaders(preferred)) {
                 partition.leader = preferred;
@@ -182,7 +182,7 @@ final class LeaderElection {
     static boolean relieve(ClusterDraft cluster, PartitionDraft partition) {
         if (!partition.hasLeader()
                 || cluster.takesLeaders(partition.leader)
-                || partition.recovery != RecoveryState.RECOVERED) {
+                || partition.recovery == RecoveryState.RECOVERING) {
             return false;
         }
         for (Integer brokerId : BrokerIds.within(partition.replicas, partition.isr)) {

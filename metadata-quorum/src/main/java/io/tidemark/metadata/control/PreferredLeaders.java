@@ -73,7 +73,7 @@ final class PreferredLeaders {
         BrokerImage leader = image.brokers().get(partition.leader());
         return leader != null
                 && leader.draining()
-                && partition.recovery() == RecoveryState.RECOVERED
+                && partition.recovery() != RecoveryState.RECOVERING
                 && partition.isr().stream()
                         .map(image.brokers()::get)
                         .anyMatch(broker -> broker != null && takesLeaders(image, broker));

@@ -364,9 +364,9 @@ public final class TopicConfigs {
         return get(DURABILITY);
     }
 
-    /** Whether all that a replica ever counted was on its disk: the topic is flushed and was so from its creation on. */
-    boolean wasAlwaysFlushed() {
-        return durability() == Durability.FLUSHED && !topic.containsKey(DURABILITY_SWITCHED);
+    /** Whether the topic was switched to flushed below feature level 13. */
+    boolean isMarkedAsSwitched() {
+        return topic.containsKey(DURABILITY_SWITCHED);
     }
 
     /** Whether losing records is accepted to have a leader. */

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.UUID;
@@ -32,12 +33,20 @@ class MigrationTest {
         cluster.ok(MIGRATE);
 
         assertThat(cluster.image.featureLevel()).isEqualTo(FeatureLevel.LATEST);
-        assertThat(cluster.p0()).isEqualTo(before);
+        assertOnlyAwaitsAnFsync(cluster.p0(), before);
         cluster.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.LATEST));
         cluster.ok(cluster.cleanRegistration(0));
         cluster.unfence(0);
         assertThat(cluster.p0().leader()).isZero();
-        assertThat(cluster.p0().recovery()).isEqualTo(before.recovery());
+        assertThat(cluster.p0().lastUncleanLeaderEpoch()).isEqualTo(-1);
+    }
+
+    private static void assertOnlyAwaitsAnFsync(PartitionImage migrated, PartitionImage before) {
+        assertThat(migrated.recovery()).isEqualTo(RecoveryState.UNFLUSHED);
+        assertThat(migrated)
+                .usingRecursiveComparison()
+                .ignoringFields("recovery", "partitionEpoch")
+                .isEqualTo(before);
     }
 
     @Test
@@ -98,9 +107,9 @@ class MigrationTest {
 
         assertThat(cluster.image.topicIds()).doesNotContainKey(RESERVED).containsEntry(RESERVED + ".user2", live);
         assertThat(requireNonNull(cluster.image.topics().get(deleted)).name()).isEqualTo(RESERVED + ".user2");
-        assertThat(requireNonNull(cluster.image.topics().get(live)).partitions())
-                .isEqualTo(requireNonNull(before.topics().get(live)).partitions());
-        assertThat(TopicConfigs.of(cluster.image, live).wasAlwaysFlushed()).isFalse();
+        assertOnlyAwaitsAnFsync(
+                requireNonNull(cluster.image.topics().get(live)).partitions().get(0),
+                requireNonNull(before.topics().get(live)).partitions().get(0));
     }
 
     @Test

@@ -29,6 +29,11 @@ public interface PartitionLog extends Closeable {
     /** The end of the fsynced records; at most the log end offset. */
     long flushedEndOffset();
 
+    /** A log start that no power failure takes back. A flush raises it to the log start. */
+    default long flushedStartOffset() {
+        return logStartOffset();
+    }
+
     /** Bytes of live batches, for retention. */
     long sizeBytes();
 

@@ -79,7 +79,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Fsync the log at least up to {@code endOffset}; the host responds with {@code onFlushed}. */
+    /** Fsync the log start, and the log at least up to {@code endOffset}; the host responds with {@code onFlushed}. */
     record FlushLog(long endOffset) implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {
@@ -294,9 +294,9 @@ public sealed interface Effect {
      * Propose a new ISR to the controller; the host responds with {@code onIsrDecision}.
      *
      * @param newIsr the members, each with the broker epoch that this leader knows
-     * @param recovered true to end the recovery after an unclean election
+     * @param unflushed whether committed records may still be missing from disks (R59); any other proposal confirms the log
      */
-    record ProposeIsr(long proposalId, int leaderEpoch, int partitionEpoch, List<ReplicaLife> newIsr, boolean recovered)
+    record ProposeIsr(long proposalId, int leaderEpoch, int partitionEpoch, List<ReplicaLife> newIsr, boolean unflushed)
             implements Effect {
         @Override
         public void dispatch(EffectHandler handler) {

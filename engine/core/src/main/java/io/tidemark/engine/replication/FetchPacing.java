@@ -43,6 +43,15 @@ final class FetchPacing {
         }
     }
 
+    /** The same after a response without batches. The leader responds at once to a fetch that does not report its log start yet. */
+    void onEmptyResponse(Runnable fetch) {
+        if (log.countedStartOffset() < log.logStartOffset()) {
+            onAppended(0, fetch);
+        } else {
+            fetch.run();
+        }
+    }
+
     /** Whether to fetch after an fsync. {@code isOutdated} says that a fetch is open, and reported a lower flushed end. */
     boolean fetchesAfterFsync(boolean isOutdated) {
         return switch (state) {

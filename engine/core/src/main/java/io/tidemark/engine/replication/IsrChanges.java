@@ -31,7 +31,7 @@ final class IsrChanges {
             }
         } else if (isRecovering()) {
             // In a flushed topic the log that everyone adopts must be on disk before it counts as complete.
-            if (nowMs >= notBeforeMs && leadership.log.countedEndOffset() >= leadership.epochStartOffset) {
+            if (nowMs >= notBeforeMs && coversCommitted(leadership.log.countedEndOffset())) {
                 propose(List.of(leadership.config.brokerId()), List.of(), nowMs, out);
             }
         } else if (mayPropose(nowMs)) {
@@ -84,9 +84,20 @@ final class IsrChanges {
                     .filter(replica -> isInSync(replica, nowMs) || hasJustJoined(replica, nowMs))
                     .toList();
         }
-        if (staying.size() < leadership.isr.committed().size()) {
+        if (staying.size() < leadership.isr.committed().size() || mayConfirmFlush()) {
             propose(staying, List.of(), nowMs, out);
         }
+    }
+
+    /** Whether every replica that can be elected cleanly has fsynced what was committed before the topic became flushed (R59). */
+    boolean mayConfirmFlush() {
+        return leadership.assignment().unflushed()
+                && leadership.log.flushBeforeCount()
+                && !leadership.isBelowMinimum()
+                && coversCommitted(leadership.log.flushedEndOffset())
+                && leadership.followers.all().stream()
+                        .filter(progress -> leadership.isr.isMaximal(progress.replica))
+                        .allMatch(this::holdsAllCommitted);
     }
 
     private boolean mayPropose(long nowMs) {
@@ -104,15 +115,14 @@ final class IsrChanges {
                 && leadership.isEligible(progress);
     }
 
-    /**
-     * Whether the follower fetched in this epoch and holds all that may be committed. This leader's high watermark may
-     * be below the true one, but its epoch start is not (guard G25).
-     */
+    /** Whether the follower fetched in this epoch and holds all that may be committed. */
     private boolean holdsAllCommitted(ReplicaProgress progress) {
-        long counted = progress.countedEndOffset(leadership.log.flushBeforeCount());
-        return progress.isFetching()
-                && counted >= leadership.epochStartOffset
-                && counted >= leadership.log.highWatermark();
+        return progress.isFetching() && coversCommitted(progress.countedEndOffset(leadership.log.flushBeforeCount()));
+    }
+
+    /** This leader's high watermark may be below the true one, but its epoch start is not (guard G25). */
+    private boolean coversCommitted(long endOffset) {
+        return endOffset >= leadership.epochStartOffset && endOffset >= leadership.log.highWatermark();
     }
 
     /** A member that is not known as a replica is out of sync; the leader itself never is. */
@@ -146,7 +156,7 @@ final class IsrChanges {
                 leadership.assignment().partitionEpoch(),
                 livesOf(members),
                 added,
-                leadership.assignment().recovering());
+                leadership.assignment().unflushed() && !mayConfirmFlush());
         leadership.isr.propose(proposal);
         send(proposal, nowMs, out);
     }

@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class IsrProposal {
     private final int partitionEpoch;
-    private final boolean recovered;
+    private final boolean unflushed;
     /** Replicas it adds; they count for the high watermark from the start (guard G13). */
     private final List<Integer> added;
 
@@ -21,11 +21,11 @@ final class IsrProposal {
     private boolean isUrgent;
     private long lastSentMs;
 
-    IsrProposal(int partitionEpoch, List<ReplicaLife> members, List<Integer> added, boolean recovered) {
+    IsrProposal(int partitionEpoch, List<ReplicaLife> members, List<Integer> added, boolean unflushed) {
         this.partitionEpoch = partitionEpoch;
         this.members = members;
         this.added = added;
-        this.recovered = recovered;
+        this.unflushed = unflushed;
     }
 
     List<Integer> added() {
@@ -37,7 +37,7 @@ final class IsrProposal {
         isAnswered = false;
         isUrgent = false;
         lastSentMs = nowMs;
-        return new Effect.ProposeIsr(proposalId, leaderEpoch, partitionEpoch, members, recovered);
+        return new Effect.ProposeIsr(proposalId, leaderEpoch, partitionEpoch, members, unflushed);
     }
 
     boolean isAttempt(long proposalId) {

@@ -16,6 +16,7 @@ import java.util.Objects;
  * @param partitionEpoch partition epoch
  * @param minIsr effective min.insync.replicas
  * @param recovering whether the leader was elected uncleanly and must confirm its log
+ * @param unflushed whether the topic has become flushed, and the leader must confirm that the earlier records are on disk
  * @param lastUncleanLeaderEpoch leader epoch of the last unclean election; -1 when there was none
  * @param eligible incarnations that may join the ISR (unfenced, not shutting down, not kept out by a demotion), ordered
  *     by broker id
@@ -39,6 +40,7 @@ public record PartitionAssignment(
         int partitionEpoch,
         int minIsr,
         boolean recovering,
+        boolean unflushed,
         int lastUncleanLeaderEpoch,
         boolean predecessorServes,
         List<ReplicaLife> eligible,

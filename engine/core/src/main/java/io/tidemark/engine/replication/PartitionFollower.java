@@ -329,7 +329,7 @@ final class PartitionFollower {
             return;
         }
         if (batches.isEmpty()) {
-            sendFetch(out);
+            pacing.onEmptyResponse(() -> sendFetch(out));
             return;
         }
         long startOffset = Math.max(log.logStartOffset(), reply.logStartOffset());
@@ -464,7 +464,7 @@ final class PartitionFollower {
                 openFetchOffset,
                 log.flushedEndOffset(),
                 lastFetchedEpoch(),
-                log.logStartOffset(),
+                log.countedStartOffset(),
                 verification.reportedHighWatermark(),
                 wantsProducers() || openTransactions.isRequired(),
                 reads.pending() > 0,

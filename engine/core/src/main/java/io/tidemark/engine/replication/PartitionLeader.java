@@ -131,6 +131,7 @@ final class PartitionLeader {
 
     void onFlushed(long nowMs, Effects out) {
         log.requestFlush(out);
+        trims.complete(out);
         advance(nowMs, out);
     }
 
@@ -206,6 +207,7 @@ final class PartitionLeader {
                 && !completeness.isActive(nowMs)
                 && !leadership.isr.isProposalOpen()
                 && !leadership.assignment().recovering()
+                && !isrChanges.mayConfirmFlush()
                 && log.isSettled()
                 && !log.isFlushing()
                 && log.lastStableOffset() == log.logEndOffset()

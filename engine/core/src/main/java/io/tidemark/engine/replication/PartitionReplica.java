@@ -259,12 +259,12 @@ public final class PartitionReplica {
     }
 
     /**
-     * The log is on disk up to {@code flushedEndOffset}. A flush that began before the last truncation or restart must
+     * The log is on disk between these offsets. A flush that began before the last truncation or restart must
      * not be reported after it: what it flushed may be gone.
      */
-    public void onFlushed(long flushedEndOffset, long nowMs, Effects out) {
+    public void onFlushed(long startOffset, long endOffset, long nowMs, Effects out) {
         guardedOnline(out, () -> {
-            boolean moved = log.flushed(flushedEndOffset);
+            boolean moved = log.flushed(startOffset, endOffset);
             if (leader != null) {
                 leader.onFlushed(nowMs, out);
             } else if (follower != null) {

@@ -32,6 +32,7 @@ final class ReplicaLog {
     private long logEndOffset;
     private long nextOffset;
     private long flushedEndOffset;
+    private long flushedStartOffset;
     private boolean truncating;
     private boolean isOfLink;
     /** Whether the truncation in flight may go below the high watermark. */
@@ -54,6 +55,7 @@ final class ReplicaLog {
         this.epochs = recovered.epochs();
         this.producers = recovered.producers();
         this.logStartOffset = recovered.logStartOffset();
+        this.flushedStartOffset = logStartOffset;
         this.logEndOffset = recovered.logEndOffset();
         this.nextOffset = logEndOffset;
         this.flushedEndOffset = Math.min(recovered.flushedEndOffset(), logEndOffset);
@@ -151,6 +153,11 @@ final class ReplicaLog {
     /** End of what this replica may count as held. */
     long countedEndOffset() {
         return flushBeforeCount ? flushedEndOffset : logEndOffset;
+    }
+
+    /** The log start that this replica may count as applied. */
+    long countedStartOffset() {
+        return flushBeforeCount ? flushedStartOffset : logStartOffset;
     }
 
     EpochHistory epochs() {
@@ -318,6 +325,7 @@ final class ReplicaLog {
         nextOffset = newLogEnd;
         // Until the reset is fsynced, a power loss brings the old log back.
         flushedEndOffset = restarting ? 0 : Math.min(flushedEndOffset, newLogEnd);
+        flushedStartOffset = Math.min(flushedStartOffset, newLogStart);
         restarting = false;
         flushEnded();
         if (highWatermark.offset() < newLogStart) {
@@ -337,6 +345,7 @@ final class ReplicaLog {
         epochs.truncateFromStart(bounded);
         producers.forgetMarkersBelow(bounded);
         out.emit(new Effect.TrimLog(bounded));
+        requestFlush(out);
         return true;
     }
 
@@ -347,21 +356,21 @@ final class ReplicaLog {
 
     /** Requests a flush if only flushed records count and none is in flight. */
     void requestFlush(Effects out) {
-        if (flushBeforeCount && !flushing && flushedEndOffset < logEndOffset) {
+        if (flushBeforeCount && !flushing && (flushedEndOffset < logEndOffset || flushedStartOffset < logStartOffset)) {
             flushing = true;
             out.emit(new Effect.FlushLog(logEndOffset));
         }
     }
 
-    /** Whether the flushed end moved. */
-    boolean flushed(long endOffset) {
+    /** Whether the flushed start or end moved. */
+    boolean flushed(long startOffset, long endOffset) {
         flushEnded();
-        long bounded = Math.min(endOffset, logEndOffset);
-        if (bounded <= flushedEndOffset) {
-            return false;
-        }
-        flushedEndOffset = bounded;
-        return true;
+        long start = Math.min(startOffset, logStartOffset);
+        long end = Math.min(endOffset, logEndOffset);
+        boolean moved = start > flushedStartOffset || end > flushedEndOffset;
+        flushedStartOffset = Math.max(flushedStartOffset, start);
+        flushedEndOffset = Math.max(flushedEndOffset, end);
+        return moved;
     }
 
     /** Whether a flush that was asked for has not come back within the time. */

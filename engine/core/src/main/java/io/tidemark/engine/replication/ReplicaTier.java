@@ -75,9 +75,9 @@ final class ReplicaTier {
         return requestedStartOffset;
     }
 
-    /** Whether a {@link #raiseStart} to the offset still waits for the metadata. */
+    /** Whether a {@link #raiseStart} to the offset still waits for the metadata, or for the fsync. */
     boolean awaitsStart(long offset) {
-        return bounds != null && bounds.startOffset() < offset;
+        return (bounds == null ? log.countedStartOffset() : bounds.startOffset()) < offset;
     }
 
     void onResigned() {

@@ -341,6 +341,11 @@ final class HostLog {
 
     /** Makes the log durable for an acknowledgement, through the journal if it can. */
     void commit() {
+        if (isTrimWaiting()) {
+            // The core would ask again at once, for the log start.
+            isFlushWaiting = true;
+            return;
+        }
         int cutsBefore = cuts.count();
         Runnable start = ports.image().get().featureLevel() < FeatureLevel.SAFE_DEFAULTS
                 ? null
@@ -381,7 +386,8 @@ final class HostLog {
 
     private void flushed(PartitionHost host, long flushedEndOffset, int cutsBefore, long nowMs) {
         if (cuts.noneSince(cutsBefore)) {
-            host.accept((replica, now, out) -> replica.onFlushed(flushedEndOffset, now, out), nowMs);
+            long startOffset = log.flushedStartOffset();
+            host.accept((replica, now, out) -> replica.onFlushed(startOffset, flushedEndOffset, now, out), nowMs);
         } else {
             // The fsynced records may have been truncated since.
             requestFlush();

@@ -119,8 +119,8 @@ public final class IsrProposer implements Runnable {
                 newIsr.add(new BrokerLife(member.brokerId(), member.brokerEpoch()));
             }
             // The core proposes nothing before its recovery is confirmed, and the confirmation itself says RECOVERED.
-            return new IsrProposal(
-                    key, proposal.leaderEpoch(), proposal.partitionEpoch(), newIsr, RecoveryState.RECOVERED);
+            RecoveryState state = proposal.unflushed() ? RecoveryState.UNFLUSHED : RecoveryState.RECOVERED;
+            return new IsrProposal(key, proposal.leaderEpoch(), proposal.partitionEpoch(), newIsr, state);
         }
     }
 }

@@ -135,6 +135,7 @@ final class InteractionScript {
                 Integer.parseInt(metadata.getOrDefault("pe", "1")),
                 Integer.parseInt(metadata.getOrDefault("min", "2")),
                 Boolean.parseBoolean(metadata.getOrDefault("recovering", "false")),
+                Boolean.parseBoolean(metadata.getOrDefault("unflushed", "false")),
                 Integer.parseInt(metadata.getOrDefault("unclean", "-1")),
                 Boolean.parseBoolean(metadata.getOrDefault("predecessor", "false")),
                 eligible,

@@ -155,6 +155,7 @@ final class ModelController {
                 partitionEpoch,
                 minIsr,
                 false,
+                false,
                 -1,
                 false,
                 lives.stream().filter(life -> !fenced.contains(life.brokerId())).toList(),

@@ -255,7 +255,7 @@ final class ReplicaFixture {
     }
 
     List<Effect> flushed(long endOffset) {
-        return take(() -> replica.onFlushed(endOffset, nowMs, effects::add));
+        return take(() -> replica.onFlushed(replica.state().logStartOffset(), endOffset, nowMs, effects::add));
     }
 
     List<Effect> trim(long logStart) {
@@ -434,6 +434,7 @@ final class ReplicaFixture {
                     partitionEpoch,
                     minIsr,
                     recovering,
+                    false,
                     lastUncleanLeaderEpoch,
                     predecessorServes,
                     eligible == null ? known : eligible,

@@ -89,7 +89,7 @@ final class ScriptedNode implements EffectHandler {
 
     void flush() {
         log.flushedEnd = log.logEnd;
-        run(() -> replica.onFlushed(log.flushedEnd, cluster.nowMs, out()));
+        run(() -> replica.onFlushed(log.logStart, log.flushedEnd, cluster.nowMs, out()));
     }
 
     Effects out() {
@@ -310,7 +310,7 @@ final class ScriptedNode implements EffectHandler {
                 + effect.newIsr().stream()
                         .map(life -> life.brokerId() + "/" + life.brokerEpoch())
                         .toList() + " at epochs " + effect.leaderEpoch() + ", " + effect.partitionEpoch()
-                + (effect.recovered() ? ", recovered" : ""));
+                + (effect.unflushed() ? ", unflushed" : ""));
         cluster.proposals.add(new ScriptedCluster.Proposal(new ReplicaLife(broker, brokerEpoch), effect));
     }
 

@@ -104,6 +104,11 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
     }
 
     @Override
+    public long flushedStartOffset() {
+        return state.flushedStartOffset();
+    }
+
+    @Override
     public long sizeBytes() {
         return state.view().sizeBytes();
     }

@@ -36,7 +36,7 @@ final class LogFlush {
             }
             state.flushed(view, endOffset);
             journal.afterFsync(view);
-            forceMarkNowAndThen();
+            forceMarkIfDue(view);
         } catch (ClosedByInterruptException e) {
             InterruptedIOException interrupted = new InterruptedIOException("interrupted during fsync");
             interrupted.initCause(e);
@@ -47,12 +47,13 @@ final class LogFlush {
         return state.flushedEndOffset();
     }
 
-    /** Fsyncs the mark at most once a second. A power loss may then lose recent flushed offsets, but no records. */
-    private void forceMarkNowAndThen() throws IOException {
+    /** Fsyncs the mark for a new log start, and otherwise at most once a second. A power loss may then lose flushed offsets, but no records. */
+    private void forceMarkIfDue(LogView view) throws IOException {
         long nowNanos = host.nanoTime();
-        if (nowNanos - markForcedNanos >= MARK_FORCE_NANOS) {
+        if (state.flushedStartOffset() < view.logStartOffset() || nowNanos - markForcedNanos >= MARK_FORCE_NANOS) {
             markForcedNanos = nowNanos;
             state.forceMark();
+            state.flushedStart(view);
         }
     }
 }

@@ -71,7 +71,8 @@ final class LogJournal {
     @Nullable
     Runnable submit(PartitionLog.Commit commit) {
         SegmentSpan last = state.view().last();
-        if (last == null) {
+        // The log start is in the mark.
+        if (last == null || state.flushedStartOffset() < state.view().logStartOffset()) {
             return null;
         }
         Segment segment = last.segment();

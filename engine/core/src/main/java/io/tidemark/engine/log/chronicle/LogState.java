@@ -44,6 +44,8 @@ final class LogState {
     /** The same with the journal. */
     private volatile long flushedEndOffset;
 
+    private volatile long flushedStartOffset;
+
     private JournalTicket ticket = JournalTicket.NONE;
     private volatile long cleanedEndOffset;
     private volatile long cleaningEndOffset;
@@ -68,6 +70,7 @@ final class LogState {
         this.view = scanned.view();
         this.fsyncedEndOffset = scanned.flushedEndOffset();
         this.flushedEndOffset = scanned.flushedEndOffset();
+        this.flushedStartOffset = view.logStartOffset();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
         this.cleaningEndOffset = scanned.cleaningEndOffset();
         this.damaged = scanned.damaged() || scanned.hasCorruptRanges();
@@ -88,6 +91,10 @@ final class LogState {
 
     long flushedEndOffset() {
         return flushedEndOffset;
+    }
+
+    long flushedStartOffset() {
+        return flushedStartOffset;
     }
 
     /** Whether the next record must begin a segment with a marker, because the last one's tail is not trusted. */
@@ -224,6 +231,7 @@ final class LogState {
         view = next;
         fsyncedEndOffset = Math.min(fsyncedEndOffset, next.logEndOffset());
         flushedEndOffset = Math.min(flushedEndOffset, next.logEndOffset());
+        flushedStartOffset = Math.min(flushedStartOffset, next.logStartOffset());
         cleanedEndOffset = Math.min(cleanedEndOffset, next.logEndOffset());
         cleaningEndOffset = Math.min(cleaningEndOffset, next.logEndOffset());
     }
@@ -284,7 +292,14 @@ final class LogState {
         }
     }
 
-    /** The same for bytes that are on disk in the journal. */
+    /** Records an fsync of the mark that began after the view was published. */
+    synchronized void flushedStart(LogView forced) {
+        if (forced.cuts() == view.cuts()) {
+            flushedStartOffset = Math.max(flushedStartOffset, forced.logStartOffset());
+        }
+    }
+
+    /** Records bytes that are on disk in the journal. */
     synchronized void journaled(LogView copied, long endOffset) {
         if (copied.cuts() == view.cuts()) {
             flushedEndOffset = Math.max(flushedEndOffset, endOffset);

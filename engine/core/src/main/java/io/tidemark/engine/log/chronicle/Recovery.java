@@ -204,14 +204,15 @@ record Recovery(
     /**
      * Marks the log as open. A log that resumes needs no fsync, because a power cut leaves a mark that it could also
      * have left had the process lived. That mark must not be a clean one, so a clean slot is overwritten only after the
-     * other slot is on disk: the last process may have died before its fsync.
+     * other slot is on disk: the last process may have died before its fsync. The same goes for a trim within a segment.
      */
     private static void markOpen(LogState state, MarkFile markFile, boolean resumes) throws IOException {
         if (resumes && markFile.foundClean()) {
             markFile.force();
         }
         state.mark(false);
-        if (!resumes) {
+        LogView view = state.view();
+        if (!resumes || view.spans().stream().anyMatch(span -> span.baseOffset() < view.logStartOffset())) {
             markFile.force();
         }
     }

@@ -47,6 +47,7 @@ public final class Assignments {
                 partition.partitionEpoch(),
                 partition.minIsr(),
                 partition.recovery() == RecoveryState.RECOVERING,
+                partition.recovery() == RecoveryState.UNFLUSHED,
                 // A replica that was away for two failbacks must also give up committed records below the last fork.
                 Math.max(partition.lastUncleanLeaderEpoch(), access.truncation().leaderEpoch()),
                 predecessorServes(image, partition, before),
