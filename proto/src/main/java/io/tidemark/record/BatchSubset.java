@@ -4,8 +4,10 @@ package io.tidemark.record;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Makes batches that lost records to compaction: the same offsets, producer and leader epoch, fewer records. As in Kafka
@@ -219,5 +221,21 @@ public final class BatchSubset {
         batch.rewind();
         RecordBatch.setCrc(batch, Crc.compute(batch));
         return batch;
+    }
+
+    /** The batch without the records at some offsets. It is the same object if it has none of them, or is a marker. */
+    public static ByteBuffer without(ByteBuffer batch, LongPredicate offsets) {
+        if (RecordBatch.isControl(batch) || RecordBatch.count(batch) == 0) {
+            return batch;
+        }
+        // The new checksum must not vouch for corrupt records.
+        Crc.requireMatch(batch);
+        List<RecordView> kept = new ArrayList<>();
+        for (RecordView record : BatchRecords.of(batch)) {
+            if (!offsets.test(record.offset())) {
+                kept.add(record);
+            }
+        }
+        return kept.size() == RecordBatch.count(batch) ? batch : rebuild(batch, kept, deleteHorizonMs(batch));
     }
 }

@@ -37,6 +37,7 @@ public final class RetractedSpans {
     /** Whether the row has anything that release 0.5.0 would drop or misread. */
     public static boolean isNewer(Retraction row) {
         return row.getFormat() != 0
+                || row.getErased()
                 || !row.getPartOf().isEmpty()
                 || row.getSpansList().stream()
                         .anyMatch(span -> !span.getOffsets().isEmpty());

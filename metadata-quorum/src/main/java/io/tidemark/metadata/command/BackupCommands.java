@@ -5,9 +5,11 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CommandRecord.CommandCase;
+import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RestoreDrillResult;
+import io.tidemark.wire.ErasedCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -34,6 +36,8 @@ public final class BackupCommands {
 
     private static final Pattern NAME = Pattern.compile("\\P{Cc}{1,255}");
 
+    private static final Pattern COPY_NAME = Pattern.compile("\\P{Cc}{1,520}");
+
     private BackupCommands() {}
 
     /** Records results of a backup run or a restore drill. */
@@ -58,7 +62,25 @@ public final class BackupCommands {
             @Nullable Drill leaderLoss,
             @Nullable Drill failover,
             @Nullable UUID locationId,
-            @Nullable Drill prune) {
+            @Nullable Drill prune,
+            @Nullable ErasedCopy erased) {
+        /** Without a report on erasures. */
+        public Result(
+                UUID topicId,
+                long restorableUntilMs,
+                @Nullable Drill drill,
+                @Nullable Copy copy,
+                @Nullable Drill leaderLoss,
+                @Nullable Drill failover,
+                @Nullable UUID locationId,
+                @Nullable Drill prune) {
+            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, prune, null);
+        }
+
+        /** A report on erasures alone. */
+        public static Result of(UUID topicId, ErasedCopy erased) {
+            return new Result(topicId, 0, null, null, null, null, null, null, erased);
+        }
 
         /** A row with only the reported fields. */
         public BackupStatus toRow() {
@@ -79,6 +101,9 @@ public final class BackupCommands {
             }
             if (prune != null) {
                 row.setPrune(prune.toRow());
+            }
+            if (erased != null) {
+                row.addCopies(erased);
             }
             if (copy != null) {
                 row.getMirrorBuilder()
@@ -120,9 +145,19 @@ public final class BackupCommands {
                     status.hasLeaderLossDrill() ? Drill.of(status.getLeaderLossDrill()) : null,
                     status.hasFailoverDrill() ? Drill.of(status.getFailoverDrill()) : null,
                     status.getLocationId().isEmpty() ? null : IdCodec.read(status.getLocationId(), "location id"),
-                    status.hasPrune() ? Drill.of(status.getPrune()) : null));
+                    status.hasPrune() ? Drill.of(status.getPrune()) : null,
+                    status.getCopiesCount() > 0 ? readErased(status.getCopies(0)) : null));
         }
         return new RecordBackups(List.copyOf(results));
+    }
+
+    private static ErasedCopy readErased(ErasedCopy copy) throws MetadataFormatException {
+        if (!COPY_NAME.matcher(copy.getName()).matches()
+                || Math.max(copy.getReason().length(), copy.getTierReason().length()) > ErasedCopies.REASON_MAX_CHARS) {
+            throw new MetadataFormatException("a copy needs a printable name, and a reason of at most "
+                    + ErasedCopies.REASON_MAX_CHARS + " characters");
+        }
+        return copy;
     }
 
     private static Copy readCopy(MirrorReceipt receipt) throws MetadataFormatException {

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorReceipt;
@@ -24,7 +25,10 @@ final class BackupRecording {
     static Decision decide(ClusterDraft cluster, BackupCommands.RecordBackups command) {
         Map<UUID, BackupStatus> rows = new TreeMap<>();
         for (BackupCommands.Result result : command.results()) {
-            if (cluster.liveTopic(result.topicId()) != null) {
+            TopicImage topic = cluster.liveTopic(result.topicId());
+            if (topic == null && result.erased() != null && result.erased().getDismissed()) {
+                ErasureRecording.dismissPurged(cluster, result.topicId());
+            } else if (topic != null) {
                 BackupStatus stored = cluster.before()
                         .rows(BackupCommands.TABLE)
                         .getOrDefault(result.topicId(), BackupStatus.getDefaultInstance());
@@ -44,6 +48,9 @@ final class BackupRecording {
                     after = after.toBuilder()
                             .setPrune(next(before.getPrune(), result.toRow().getPrune(), cluster.timeMs()))
                             .build();
+                }
+                if (cluster.before().featureLevel() >= FeatureLevel.SAFE_DEFAULTS) {
+                    after = ErasureRecording.record(cluster, topic, after, result.toRow());
                 }
                 if (!after.equals(before)) {
                     rows.put(result.topicId(), after);

@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +25,12 @@ final class RetiredRetractions {
         }
         List<Retraction> rows = new ArrayList<>();
         for (UUID topicId : delta.deletedTopics()) {
-            rows.addAll(Retractions.of(cluster.before(), topicId));
+            long erasedUntilMs = ErasedCopies.erasedUntilMs(ErasureRecording.statusOf(cluster, topicId));
+            for (Retraction row : Retractions.of(cluster.before(), topicId)) {
+                rows.add(row.toBuilder()
+                        .setUnconfirmed(row.getErased() && row.getTimeMs() > erasedUntilMs)
+                        .build());
+            }
         }
         if (rows.isEmpty()) {
             return decision;

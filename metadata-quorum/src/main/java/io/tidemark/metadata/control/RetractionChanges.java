@@ -9,13 +9,16 @@ import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ChangeRetractions;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
 import io.tidemark.wire.TopicStates;
@@ -144,16 +147,19 @@ final class RetractionChanges {
                 .anyMatch(span -> span.getPartition() >= topic.partitions().size())) {
             return "it has only " + topic.partitions().size() + " partitions";
         }
+        // Copies confirm erasures by their time.
+        long earliestMs = given.getErased() ? Erasures.lastMs(Erasures.of(cluster.before(), topic.topicId())) + 1 : 0;
         return put(Retraction.newBuilder()
+                .setErased(given.getErased())
                 .setId(given.getId())
                 .setTopicId(given.getTopicId())
                 .setVersion(1)
-                .setFormat(isCompacted ? RetractedSpans.FORMAT : given.getFormat())
+                .setFormat(isCompacted || given.getErased() ? RetractedSpans.FORMAT : given.getFormat())
                 .setPartOf(given.getPartOf())
                 .addAllSpans(given.getSpansList())
                 .setAuthor(change.getUser())
                 .setReason(given.getReason())
-                .setTimeMs(cluster.timeMs())
+                .setTimeMs(Math.max(cluster.timeMs(), earliestMs))
                 .setRecordCount(given.getRecordCount())
                 .build());
     }
@@ -161,6 +167,8 @@ final class RetractionChanges {
     private @Nullable String reinstate(Retraction given, @Nullable Retraction stored) {
         if (stored == null) {
             return "it has no retraction " + given.getId() + "; `tidemark topic retractions` lists them";
+        } else if (stored.getErased()) {
+            return given.getId() + " is an erasure, which cannot be undone";
         }
         return stored.getReinstated()
                 ? null
@@ -176,16 +184,23 @@ final class RetractionChanges {
     }
 
     private @Nullable String forget(@Nullable Retraction stored) {
-        if (stored != null) {
+        if (stored != null && stored.getErased() && !isOffAllDisks(stored)) {
+            return "its replicas have not carried out erasure " + stored.getId() + " yet";
+        } else if (stored != null) {
             cluster.remove(Retractions.TABLE, Retractions.key(stored));
             forgotten.add(stored);
         }
         return null;
     }
 
+    private boolean isOffAllDisks(Retraction erasure) {
+        BackupStatus status = ErasureRecording.statusOf(cluster, Uuids.of(erasure.getTopicId()));
+        return ErasedCopies.named(status, ErasedCopies.REPLICAS).getErasedUntilMs() >= erasure.getTimeMs();
+    }
+
     /** A copy may have spans of partitions that it has yet to add. */
     private @Nullable String put(Retraction row) {
-        if ((row.getSpansCount() == 0 && row.getVersion() == 1)
+        if ((row.getSpansCount() == 0 && row.getVersion() == 1 && !row.getErased())
                 || !row.getSpansList().stream().allMatch(RetractionChanges::isValid)) {
             return "a retraction needs spans, each with a partition, a range of offsets and an arrival time";
         } else if (row.getFormat() != 0 && row.getFormat() != Retractions.format(cluster.before())) {
@@ -202,6 +217,14 @@ final class RetractionChanges {
                 || row.getVersion() > Integer.MAX_VALUE + (row.getReinstated() ? 1L : 0)
                 || Math.max(row.getAuthor().length(), row.getReinstatedBy().length()) > USER_MAX_CHARS) {
             return "retraction " + row.getId() + " has an invalid version or user";
+        }
+        Retraction stored = cluster.rows(Retractions.TABLE).get(Retractions.key(row));
+        boolean wasErased = stored != null && stored.getErased();
+        if ((wasErased && !row.getErased()) || (row.getErased() && (row.getReinstated() || row.getFormat() == 0))) {
+            return row.getId() + " is an erasure, which needs format " + RetractedSpans.FORMAT
+                    + " and cannot be undone";
+        } else if (row.getErased() && !wasErased) {
+            ErasureRecording.onNewErasure(cluster, Uuids.of(row.getTopicId()), row.getTimeMs());
         }
         cluster.put(Retractions.TABLE, row.toBuilder().clearTopic().build());
         return null;
@@ -222,7 +245,7 @@ final class RetractionChanges {
                 && span.getArrivedFromMs() <= span.getArrivedUntilMs();
     }
 
-    /** A change that adds no span always passes, so that a full table can be emptied. */
+    /** A change that adds no span or row always passes, so that a full table can be emptied. */
     private boolean exceedsLimits() {
         Iterable<Retraction> rows = cluster.rows(Retractions.TABLE).values();
         long spans = spans(rows);
@@ -230,7 +253,9 @@ final class RetractionChanges {
         for (Retraction row : rows) {
             bytes += row.getSerializedSize();
         }
-        return spans > spans(cluster.before().rows(Retractions.TABLE).values())
+        return (spans > spans(cluster.before().rows(Retractions.TABLE).values())
+                        || cluster.rows(Retractions.TABLE).size()
+                                > cluster.before().rows(Retractions.TABLE).size())
                 && (spans > RetractedSpans.CLUSTER_SPANS_MAX || bytes > RetractedSpans.CLUSTER_MAX_BYTES);
     }
 

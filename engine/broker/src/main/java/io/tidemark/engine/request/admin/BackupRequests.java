@@ -4,32 +4,39 @@ package io.tidemark.engine.request.admin;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RecordBackupsResponse;
 import io.tidemark.v1.Retraction;
 import io.tidemark.warning.Names;
+import io.tidemark.wire.ErasedCopies;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** Records and describes the last backup and restore drill of each topic. See {@link AdminRequests}. */
 public final class BackupRequests {
     private static final int STATUSES_MAX = 1_000;
+    private static final int PENDING_ERASURES_MAX = 100;
 
     private final AdminBackend backend;
 
@@ -52,6 +59,7 @@ public final class BackupRequests {
         Set<String> revealed = new TreeSet<>();
         for (BackupStatus status : request.getStatusesList()) {
             TopicImage topic = image.topics().get(Uuids.of(status.getTopicId()));
+            requireOwnCopy(context, status, topic);
             long firstMs = retractionTimes(image, status).min().orElse(0);
             // A backup tool of release 0.4.0 may have read from a broker that did not have the retraction yet.
             if (topic != null
@@ -79,6 +87,35 @@ public final class BackupRequests {
                 .build());
     }
 
+    /** Only brokers speak for the cluster's own copies, and only a user who may erase can vouch for another. */
+    private void requireOwnCopy(RequestContext context, BackupStatus status, @Nullable TopicImage topic) {
+        for (ErasedCopy copy : status.getCopiesList()) {
+            String name = copy.getName();
+            boolean isAllowed = copy.getDismissed()
+                    ? !name.startsWith(ErasedCopies.BROKER) && !name.equals(ErasedCopies.REPLICAS)
+                    : name.startsWith(ErasedCopies.BACKUP) || name.startsWith(ErasedCopies.STANDBY);
+            if (!isAllowed) {
+                throw RejectedRequestException.invalid(
+                        "BROKERS_ONLY", "only brokers report on " + name + "; unregister one that will not return");
+            } else if (copy.getDismissed() && topic == null) {
+                backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+            } else if (copy.getDismissed() && topic != null) {
+                backend.authorizer().require(context, Permission.TOPIC_DELETE, topic.name());
+            }
+        }
+    }
+
+    private static List<Long> pendingErasuresMs(ClusterImage image, BackupStatus status) {
+        List<Retraction> erasures = Erasures.of(image, Uuids.of(status.getTopicId()));
+        long confirmedMs = erasures.isEmpty() ? 0 : ErasedCopies.erasedUntilMs(status);
+        return erasures.stream()
+                .map(Retraction::getTimeMs)
+                .filter(timeMs -> timeMs > confirmedMs)
+                .sorted()
+                .limit(PENDING_ERASURES_MAX)
+                .toList();
+    }
+
     private static LongStream retractionTimes(ClusterImage image, BackupStatus status) {
         return Retractions.of(image, Uuids.of(status.getTopicId())).stream()
                 .filter(row -> !row.getReinstated())
@@ -102,6 +139,7 @@ public final class BackupRequests {
                         .map(status -> status.toBuilder()
                                 .setRetractedMs(
                                         retractionTimes(image, status).max().orElse(0))
+                                .addAllPendingErasuresMs(pendingErasuresMs(image, status))
                                 .build())
                         .toList())
                 .setWallTimeMs(backend.snapshot().get().wallMs())

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.Erasures;
+import io.tidemark.metadata.image.Retractions;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.Retraction;
+import io.tidemark.wire.ErasedCopies;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.UUID;
+
+/** Records which copies of a topic have carried out its erasures. */
+final class ErasureRecording {
+    /** Besides the brokers. The last one stands for all further ones, and confirms nothing. */
+    private static final int COPIES_MAX = 64;
+
+    private static final String FURTHER_COPIES = "others";
+
+    private ErasureRecording() {}
+
+    /** Adds a report to the topic's row. */
+    static BackupStatus record(ClusterDraft cluster, TopicImage topic, BackupStatus row, BackupStatus reported) {
+        ErasedCopy given = reported.getCopiesCount() > 0 ? reported.getCopies(0) : null;
+        if (given == null) {
+            // The row itself keeps only one standby, and a backup that runs again is no longer dismissed.
+            String name = reported.hasMirror()
+                    ? ErasedCopies.standby(reported.getMirror())
+                    : ErasedCopies.backup(reported.getLocationId());
+            ErasedCopy known = ErasedCopies.named(row, name);
+            return reported.hasMirror() || known.getDismissed()
+                    ? with(row, known.toBuilder().clearDismissed())
+                    : row;
+        }
+        ErasedCopy known = ErasedCopies.named(row, given.getName());
+        List<Retraction> erasures = Erasures.of(cluster.before(), topic.topicId());
+        if (given.getName().startsWith(ErasedCopies.BROKER) && !given.getDismissed()) {
+            return given.getLayout() == Erasures.layout(topic, erasures)
+                    ? confirmIfClean(cluster, topic, with(row, given.toBuilder()), erasures)
+                    : row;
+        } else if (given.getDismissed()) {
+            return with(row, known.toBuilder().setDismissed(true));
+        }
+        // No copy can confirm an erasure that is yet to be made.
+        long untilMs = Math.min(given.getErasedUntilMs(), Erasures.lastMs(erasures));
+        return with(row, given.toBuilder().setErasedUntilMs(Math.max(untilMs, known.getErasedUntilMs())));
+    }
+
+    /** Once no broker has the records, none can get them back from another, so the confirmation is final. */
+    private static BackupStatus confirmIfClean(
+            ClusterDraft cluster, TopicImage topic, BackupStatus row, List<Retraction> erasures) {
+        long layout = Erasures.layout(topic, erasures);
+        List<ErasedCopy> reports = cluster.before().brokers().values().stream()
+                .map(BrokerImage::brokerId)
+                .map(brokerId -> ErasedCopies.named(row, ErasedCopies.BROKER + brokerId))
+                .toList();
+        boolean allLed = topic.partitions().stream().allMatch(partition -> partition.leader() >= 0);
+        if (!allLed || !reports.stream().allMatch(report -> isClean(report, layout))) {
+            return row;
+        }
+        BackupStatus.Builder rest = row.toBuilder().clearCopies();
+        row.getCopiesList().stream()
+                .filter(copy -> !copy.getName().startsWith(ErasedCopies.BROKER))
+                .forEach(rest::addCopies);
+        long lastMs = Erasures.lastMs(erasures);
+        ErasedCopy.Builder tier = ErasedCopies.named(row, ErasedCopies.TIER).toBuilder();
+        if (reports.stream().anyMatch(ErasedCopy::getTierKeepsVersions)) {
+            tier.clearDismissed()
+                    .setReason("the store keeps the replaced objects as versions; dismiss it once they have expired");
+        } else {
+            tier.clearReason().setErasedUntilMs(lastMs);
+        }
+        return with(
+                with(rest.build(), tier),
+                ErasedCopy.newBuilder().setName(ErasedCopies.REPLICAS).setErasedUntilMs(lastMs));
+    }
+
+    private static boolean isClean(ErasedCopy report, long layout) {
+        return report.getLayout() == layout
+                && report.getReason().isEmpty()
+                && report.getTierReason().isEmpty();
+    }
+
+    /** An erasure that another cluster has made may be older than those that this cluster's copies have confirmed. */
+    static void onNewErasure(ClusterDraft cluster, UUID topicId, long timeMs) {
+        BackupStatus row = cluster.rows(BackupCommands.TABLE).get(topicId);
+        if (row != null && row.getCopiesList().stream().anyMatch(copy -> copy.getErasedUntilMs() >= timeMs)) {
+            BackupStatus.Builder lowered = row.toBuilder();
+            lowered.getCopiesBuilderList()
+                    .forEach(copy -> copy.setErasedUntilMs(Math.min(copy.getErasedUntilMs(), timeMs - 1)));
+            cluster.put(BackupCommands.TABLE, lowered.build());
+        }
+    }
+
+    static BackupStatus statusOf(ClusterDraft cluster, UUID topicId) {
+        return cluster.before().rows(BackupCommands.TABLE).getOrDefault(topicId, BackupStatus.getDefaultInstance());
+    }
+
+    /** An operator vouches for the copies of a purged topic. */
+    static void dismissPurged(ClusterDraft cluster, UUID topicId) {
+        for (Retraction row : cluster.before()
+                .rows(Retractions.RETIRED)
+                .subMap(topicId + "/", topicId + "0")
+                .values()) {
+            if (row.getUnconfirmed()) {
+                cluster.put(
+                        Retractions.RETIRED, row.toBuilder().clearUnconfirmed().build());
+            }
+        }
+    }
+
+    private static BackupStatus with(BackupStatus row, ErasedCopy.Builder copy) {
+        List<ErasedCopy> all = new ArrayList<>(row.getCopiesList());
+        boolean isKnown = all.removeIf(other -> other.getName().equals(copy.getName()));
+        boolean isOutside = copy.getName().startsWith(ErasedCopies.STANDBY)
+                || copy.getName().startsWith(ErasedCopies.BACKUP);
+        if (!isKnown && isOutside && ErasedCopies.of(row).size() >= COPIES_MAX) {
+            return with(
+                    row,
+                    ErasedCopy.newBuilder()
+                            .setName(FURTHER_COPIES)
+                            .setReason("more than " + COPIES_MAX + " copies have reported; check the others yourself"));
+        }
+        all.add(copy.build());
+        all.sort(Comparator.comparing(ErasedCopy::getName));
+        return row.toBuilder().clearCopies().addAllCopies(all).build();
+    }
+}

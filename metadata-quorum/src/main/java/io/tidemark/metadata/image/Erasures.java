@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.image;
+
+import io.tidemark.v1.Retraction;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** The retractions that are erasures. */
+public final class Erasures {
+    private Erasures() {}
+
+    public static List<Retraction> of(ClusterImage image, UUID topicId) {
+        return Retractions.of(image, topicId).stream()
+                .filter(Retraction::getErased)
+                .toList();
+    }
+
+    /** Only the topics that have any. */
+    public static Map<UUID, List<Retraction>> byTopic(ClusterImage image) {
+        return image.rows(Retractions.TABLE).values().stream()
+                .filter(Retraction::getErased)
+                .collect(Collectors.groupingBy(row -> Uuids.of(row.getTopicId()), TreeMap::new, Collectors.toList()));
+    }
+
+    /** The time of the latest one; 0 if there is none. */
+    public static long lastMs(List<Retraction> rows) {
+        return rows.stream().mapToLong(Retraction::getTimeMs).max().orElse(0);
+    }
+
+    /**
+     * Changes with everything that can void a broker's report: another erasure, and a new replica or leader epoch, in which a replica
+     * may copy records from one that still has them.
+     */
+    public static long layout(TopicImage topic, List<Retraction> rows) {
+        long digest = 0;
+        for (Retraction row : rows) {
+            digest = 1_000_003 * (1_000_003 * digest + row.getId().hashCode()) + row.getVersion();
+        }
+        for (PartitionImage partition : topic.partitions()) {
+            digest = 1_000_003 * (1_000_003 * digest + partition.replicas().hashCode()) + partition.leaderEpoch();
+        }
+        return digest;
+    }
+}

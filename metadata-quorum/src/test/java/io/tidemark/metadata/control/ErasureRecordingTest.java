@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.command.AlterRetractions;
+import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.command.BackupCommands.Result;
+import io.tidemark.metadata.image.Erasures;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ChangeRetractions;
+import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
+import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.RetractedSpans;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ErasureRecordingTest {
+    private final TestCluster cluster = TestCluster.withPartition(1, 0, 1).upgraded();
+
+    private static Retraction erasure(String id) {
+        return Retraction.newBuilder()
+                .setId(id)
+                .setTopicId(Uuids.toBytes(TestCluster.TOPIC))
+                .setErased(true)
+                .setFormat(RetractedSpans.FORMAT)
+                .addSpans(RetractedSpan.newBuilder().setEndOffset(5))
+                .build();
+    }
+
+    private boolean change(RetractionChange change, Retraction row) {
+        return cluster.submit(new AlterRetractions(ChangeRetractions.newBuilder()
+                        .setChange(change)
+                        .addRetractions(row)
+                        .build()))
+                .isOk();
+    }
+
+    @BeforeEach
+    void erase() {
+        assertThat(change(RetractionChange.RETRACTION_CHANGE_RETRACT, erasure("first")))
+                .isTrue();
+    }
+
+    private long layout() {
+        return Erasures.layout(
+                Objects.requireNonNull(cluster.image.topics().get(TestCluster.TOPIC)),
+                Erasures.of(cluster.image, TestCluster.TOPIC));
+    }
+
+    private void record(Result result) {
+        cluster.ok(new BackupCommands.RecordBackups(List.of(result)));
+    }
+
+    private void report(String name, UnaryOperator<ErasedCopy.Builder> content) {
+        record(Result.of(
+                TestCluster.TOPIC,
+                content.apply(ErasedCopy.newBuilder().setName(name)).build()));
+    }
+
+    private void reportClean(int... brokerIds) {
+        for (int brokerId : brokerIds) {
+            report(ErasedCopies.BROKER + brokerId, copy -> copy.setLayout(layout()));
+        }
+    }
+
+    private boolean isConfirmed() {
+        BackupStatus status = cluster.image
+                .rows(BackupCommands.TABLE)
+                .getOrDefault(TestCluster.TOPIC, BackupStatus.getDefaultInstance());
+        return ErasedCopies.erasedUntilMs(status) >= Erasures.lastMs(Erasures.of(cluster.image, TestCluster.TOPIC));
+    }
+
+    @Test
+    void itNeedsEveryBrokerAlsoOneWithoutAReplica() {
+        reportClean(0, 1);
+        assertThat(isConfirmed()).isFalse();
+        report("broker-2", copy -> copy.setLayout(layout()).setReason("a removed replica"));
+        assertThat(isConfirmed()).isFalse();
+        reportClean(2);
+        assertThat(isConfirmed()).isTrue();
+    }
+
+    @Test
+    void aNewLeaderEpochVoidsTheReportsButNotTheConfirmation() {
+        reportClean(0, 2);
+        cluster.restartKilled(0);
+        reportClean(1);
+        assertThat(isConfirmed()).isFalse();
+        reportClean(0, 2);
+        cluster.fence(1);
+        assertThat(isConfirmed()).isTrue();
+    }
+
+    @Test
+    void aDelayedReportDoesNotCoverALaterErasure() {
+        long earlier = layout();
+        reportClean(0, 1, 2);
+        change(RetractionChange.RETRACTION_CHANGE_RETRACT, erasure("second"));
+        reportClean(0, 1);
+        report("broker-2", copy -> copy.setLayout(earlier));
+        assertThat(isConfirmed()).isFalse();
+    }
+
+    @Test
+    void anOlderErasureThatAFailbackBringsIsNotConfirmedAlready() {
+        reportClean(0, 1, 2);
+        change(
+                RetractionChange.RETRACTION_CHANGE_COPY,
+                erasure("older").toBuilder().setVersion(1).setTimeMs(1).build());
+        assertThat(isConfirmed()).isFalse();
+    }
+
+    @Test
+    void everyStandbyThatHasReportedMustConfirmOrBeDismissed() {
+        for (String target : List.of("east", "west")) {
+            record(new Result(
+                    TestCluster.TOPIC,
+                    0,
+                    null,
+                    new BackupCommands.Copy(target, "dr", 0, true),
+                    null,
+                    null,
+                    null,
+                    null));
+        }
+        reportClean(0, 1, 2);
+        report("standby-west/dr", copy -> copy.setErasedUntilMs(Long.MAX_VALUE));
+        assertThat(isConfirmed()).isFalse();
+        report("standby-east/dr", copy -> copy.setDismissed(true));
+        assertThat(isConfirmed()).isTrue();
+
+        change(RetractionChange.RETRACTION_CHANGE_RETRACT, erasure("second"));
+        reportClean(0, 1, 2);
+        assertThat(isConfirmed()).as("confirmed in advance").isFalse();
+    }
+
+    @Test
+    void aTierWithVersionsIsNeverClaimed() {
+        reportClean(1, 2);
+        report("broker-0", copy -> copy.setLayout(layout()).setTierKeepsVersions(true));
+        assertThat(isConfirmed()).isFalse();
+    }
+
+    @Test
+    void nothingUndoesAnErasure() {
+        Retraction plain =
+                erasure("first").toBuilder().clearErased().setVersion(9).build();
+        assertThat(change(RetractionChange.RETRACTION_CHANGE_REINSTATE, plain)).isFalse();
+        assertThat(change(RetractionChange.RETRACTION_CHANGE_COPY, plain)).isFalse();
+        assertThat(change(RetractionChange.RETRACTION_CHANGE_FORGET, plain)).isFalse();
+        reportClean(0, 1, 2);
+        assertThat(change(RetractionChange.RETRACTION_CHANGE_FORGET, plain)).isTrue();
+    }
+}

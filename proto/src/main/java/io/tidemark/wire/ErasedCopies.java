@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.wire;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.v1.BackupLocation;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.MirrorReceipt;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The copies of a topic that a cluster knows, and the erasures that they have confirmed. */
+public final class ErasedCopies {
+    /** All brokers. The controller confirms it from their reports. */
+    public static final String REPLICAS = "replicas";
+
+    public static final String TIER = "tier";
+    public static final String BROKER = "broker-";
+    public static final String STANDBY = "standby-";
+    public static final String BACKUP = "backup-";
+    public static final int REASON_MAX_CHARS = 500;
+
+    private ErasedCopies() {}
+
+    public static String standby(MirrorReceipt receipt) {
+        return STANDBY + receipt.getClusterId() + "/" + receipt.getLink();
+    }
+
+    public static String backup(ByteString locationId) {
+        return BACKUP + HexFormat.of().formatHex(locationId.toByteArray());
+    }
+
+    /** The stored entry; an empty one if there is none. */
+    public static ErasedCopy named(BackupStatus status, String name) {
+        return status.getCopiesList().stream()
+                .filter(copy -> copy.getName().equals(name))
+                .findAny()
+                .orElse(ErasedCopy.newBuilder().setName(name).build());
+    }
+
+    /** Every copy that must confirm an erasure, by name. The brokers count as {@link #REPLICAS}. */
+    public static List<ErasedCopy> of(BackupStatus status) {
+        Stream<String> repositories = Stream.concat(
+                        Stream.of(status.getLocationId()),
+                        status.getOtherLocationsList().stream().map(BackupLocation::getLocationId))
+                .filter(id -> !id.isEmpty())
+                .map(ErasedCopies::backup);
+        Stream<String> standbys = Stream.of(status.getMirror(), status.getShowingMirror())
+                .filter(receipt -> !receipt.getLink().isEmpty())
+                .map(ErasedCopies::standby);
+        Map<String, ErasedCopy> all = new TreeMap<>();
+        Stream.of(
+                        Stream.of(REPLICAS),
+                        repositories,
+                        standbys,
+                        status.getCopiesList().stream().map(ErasedCopy::getName))
+                .flatMap(names -> names)
+                .filter(name -> !name.startsWith(BROKER))
+                .forEach(name -> all.put(name, named(status, name)));
+        return List.copyOf(all.values());
+    }
+
+    /** The time up to which every copy has carried out the erasures. */
+    public static long erasedUntilMs(BackupStatus status) {
+        return erasedUntilMs(status, "");
+    }
+
+    /** The same for a report to the source of a link, which may once have mirrored this cluster and must not wait for itself. */
+    public static long erasedUntilMs(BackupStatus status, String sourceClusterId) {
+        return of(status).stream()
+                .filter(copy -> !copy.getDismissed() && !copy.getName().startsWith(STANDBY + sourceClusterId + "/"))
+                .mapToLong(ErasedCopy::getErasedUntilMs)
+                .min()
+                .orElse(0);
+    }
+}
