@@ -85,6 +85,28 @@ final class BatchSplitter {
         return ByteString.copyFrom(parts);
     }
 
+    /** For a transfer, whose batches must match their arrival times: each stays one batch. Without the memory for all, it gets none. */
+    ByteString strip(ByteString batches, Map<Long, Long> stamps) {
+        List<ByteString> all = new ArrayList<>();
+        for (ByteBuffer batch : Batches.split(batches.asReadOnlyByteBuffer())) {
+            Long stamp = stamps.get(RecordBatch.baseOffset(batch));
+            if (stamp != null && !hold(batches.size() + BUILD_FACTOR * plainBytes(batch))) {
+                return ByteString.EMPTY;
+            }
+            all.add(UnsafeByteOperations.unsafeWrap(
+                    stamp == null ? batch : BatchSubset.without(batch, hidden.within(batch, stamp))));
+        }
+        return ByteString.copyFrom(all);
+    }
+
+    private long plainBytes(ByteBuffer batch) {
+        long bytes = 0;
+        for (RecordView record : BatchRecords.of(batch, limits.decompressedBytes)) {
+            bytes += record.fieldBytes() + RECORD_BYTES;
+        }
+        return bytes;
+    }
+
     /** The batches before it are delivered, and the next fetch reports the fault. */
     private void splitUnlessUnreadable(ByteBuffer batch, long stamp) {
         try {

@@ -47,6 +47,10 @@ public record DataPath(
     }
 
     /** What the latest image hides from the partition's consumers. */
+    HiddenRecords erased(PartitionKey key) {
+        return directory.part(RetractionIndex.class).erased(image.get(), key);
+    }
+
     HiddenRecords hidden(PartitionKey key) {
         return directory.part(RetractionIndex.class).of(image.get(), key);
     }

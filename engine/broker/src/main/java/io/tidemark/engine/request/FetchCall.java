@@ -248,7 +248,7 @@ final class FetchCall {
     }
 
     private HiddenRecords hiddenIn(PartitionRead read) {
-        return request.getTransfer() ? HiddenRecords.NONE : path.hidden(read.key());
+        return request.getTransfer() ? path.erased(read.key()) : path.hidden(read.key());
     }
 
     private synchronized void onRejected(Attempt attempt, Rejection rejection) {

@@ -72,8 +72,8 @@ public final class FetchRequests {
         if (request.getTransfer() && request.getIsolation() == Isolation.ISOLATION_READ_UNCOMMITTED) {
             return "transfer cannot be combined with READ_UNCOMMITTED";
         }
-        return request.getRawBatches() && (request.getDecodeRecords() || request.getTransfer())
-                ? "raw_batches cannot be combined with decode_records or transfer"
+        return request.getRawBatches() && request.getDecodeRecords()
+                ? "raw_batches cannot be combined with decode_records"
                 : null;
     }
 

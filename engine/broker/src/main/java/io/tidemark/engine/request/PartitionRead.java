@@ -283,7 +283,7 @@ final class PartitionRead {
     LogSlice visiblePart(LogSlice stored, Effect.ServeFetch limits, HiddenRecords retracted) {
         MirrorCuts.Visibility visibility =
                 ignoresCut ? MirrorCuts.Visibility.ALL : topics.visibility(key(), !nearReplicas.isEmpty());
-        LogSlice visible = VisibleSlice.of(stored, limits.fetchOffset(), visibility, retracted);
+        LogSlice visible = VisibleSlice.of(stored, limits.fetchOffset(), visibility, retracted, transfer);
         hidden = retracted;
         partlyHidden = visible instanceof VisibleSlice view ? view.partlyHidden() : Map.of();
         hiddenBytes = visible instanceof VisibleSlice view ? view.hiddenBytes() : 0;
@@ -313,7 +313,10 @@ final class PartitionRead {
     long split(BatchSplitter.Limits limits) {
         BatchSplitter splitter = new BatchSplitter(hidden, fetchOffset(), limits, !locksOffsets);
         try {
-            batches = splitter.split(batches, partlyHidden);
+            batches = transfer ? splitter.strip(batches, partlyHidden) : splitter.split(batches, partlyHidden);
+            if (transfer && batches.isEmpty()) {
+                transferInfo = null;
+            }
         } catch (CorruptBatchException unreadable) {
             dropBatches();
             boolean isTooLarge = unreadable.fault().kind() == BatchFault.Kind.BATCH_TOO_LARGE;
@@ -345,7 +348,11 @@ final class PartitionRead {
             long compactedEndOffset =
                     Math.max(read.start().compactedEndOffset(), tiered == null ? 0 : tiered.compactedEndOffset());
             transferInfo = keepBatches
-                    ? TransferInfos.of(slice, limits, OffsetGaps.skipped(gaps, wanted.getPartition(), fetchOffset()))
+                    ? TransferInfos.of(
+                            slice,
+                            limits,
+                            OffsetGaps.skipped(gaps, wanted.getPartition(), fetchOffset()),
+                            compactedEndOffset > 0 || topics.isCompacted(key()) ? HiddenRecords.NONE : hidden)
                     : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
             transferInfo.setCompactingEndOffset(

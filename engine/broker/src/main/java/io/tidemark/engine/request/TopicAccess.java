@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.runtime.coordinator.OffsetsTopic;
 import io.tidemark.engine.runtime.coordinator.TransactionTopic;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
@@ -235,6 +236,10 @@ public final class TopicAccess {
         return partition != null
                 && RecoveryGaps.separatesLeaderEpochs(0, partition.leaderEpoch())
                 && Tiers.row(current.rows(Tiers.TABLE), key).getClosed();
+    }
+
+    boolean isCompacted(PartitionKey key) {
+        return TopicConfigs.isCompacted(image.get(), key.topicId());
     }
 
     /** Adds this broker's position in the cluster's history, and what has become of the reader's. */

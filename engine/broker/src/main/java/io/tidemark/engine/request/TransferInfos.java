@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.Outcomes;
@@ -30,7 +31,8 @@ final class TransferInfos {
     }
 
     /** For a response with the batches of a slice. The skipped offsets never had records, so they show no compaction. */
-    static TransferInfo.Builder of(LogSlice slice, Effect.ServeFetch limits, List<SkippedOffsets> skipped) {
+    static TransferInfo.Builder of(
+            LogSlice slice, Effect.ServeFetch limits, List<SkippedOffsets> skipped, HiddenRecords erased) {
         TransferInfo.Builder info = at(slice.endOffset(), limits);
         slice.forEachStamped((batch, stamp) -> {
             long timeMs = Math.max(0, ArrivalStamp.timeMs(stamp));
@@ -42,6 +44,7 @@ final class TransferInfos {
                 info.setApproximateEndOffset(RecordBatch.endOffset(batch));
             }
             if (RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)
+                    && !erased.mayHide(RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch))
                     && OffsetGaps.count(skipped, RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch))
                             <= RecordBatch.lastOffsetDelta(batch)) {
                 // The local cleaner's position is no bound: the batch may have been compacted before it was copied

@@ -32,6 +32,16 @@ final class VisibleSlice implements LogSlice {
 
     /** The slice itself if it hides nothing; otherwise a view that is valid as long as the slice. */
     static LogSlice of(LogSlice stored, long fetchOffset, MirrorCuts.Visibility visibility, HiddenRecords hidden) {
+        return of(stored, fetchOffset, visibility, hidden, false);
+    }
+
+    /** With {@code keepsHeaders}, a batch that is hidden as a whole counts as hidden in part. */
+    static LogSlice of(
+            LogSlice stored,
+            long fetchOffset,
+            MirrorCuts.Visibility visibility,
+            HiddenRecords hidden,
+            boolean keepsHeaders) {
         boolean isCut = !visibility.equals(MirrorCuts.Visibility.ALL)
                 && stored.buffers().stream()
                         .anyMatch(batch -> isWithheld(batch, visibility) || isVoid(batch, visibility));
@@ -39,7 +49,14 @@ final class VisibleSlice implements LogSlice {
             return stored;
         }
         VisibleSlice visible = new VisibleSlice(stored, fetchOffset);
-        stored.forEachStamped((batch, stamp) -> visible.add(batch, stamp, visibility, hidden.extentOf(batch, stamp)));
+        stored.forEachStamped((batch, stamp) -> {
+            HiddenRecords.Extent extent = hidden.extentOf(batch, stamp);
+            visible.add(
+                    batch,
+                    stamp,
+                    visibility,
+                    keepsHeaders && extent == HiddenRecords.Extent.ALL ? HiddenRecords.Extent.PART : extent);
+        });
         return visible;
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Opens the logs of one data directory. Different partitions may be opened from different threads at the same time. */
@@ -96,4 +97,17 @@ public interface LogStore extends AutoCloseable {
      * @param detail one line about the damage; empty when there is none
      */
     record OpenedLog(PartitionLog log, boolean clean, boolean damaged, String detail) {}
+
+    /** Overwrites the journal's copies of the records so far. The result tells when that is done. Does not block. */
+    default BooleanSupplier wipeJournal() {
+        return () -> true;
+    }
+
+    /**
+     * Deletes the files of a topic that were quarantined up to a time, in epoch milliseconds. Returns the name of one that may still have
+     * its records, but belongs to no open log; empty if there is none.
+     */
+    default String deleteRemnants(UUID topicId, long untilMs) throws IOException {
+        return "";
+    }
 }

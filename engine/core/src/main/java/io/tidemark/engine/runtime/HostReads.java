@@ -158,7 +158,7 @@ final class HostReads {
         }
         boolean isPlain = index.endOffset() <= effect.fetchOffset();
         // With markers ahead the log is read, because consumers get every marker.
-        LogSlice skipping = isPlain
+        LogSlice skipping = isPlain && pending.reply().options().reader() != ReadOptions.Reader.COPY
                 ? SkippingSlice.read(log, pending.start().hidden(), effect.fetchOffset(), effect.upperOffset())
                 : null;
         if (skipping != null) {

@@ -211,6 +211,16 @@ final class HostTier {
                 .build();
     }
 
+    /** The progress of a leader that has objects of its own; otherwise null. */
+    @Nullable
+    TierErasure erasure() {
+        return leader != null && leader.isCurrent() ? leader.erasure : null;
+    }
+
+    boolean isMounted() {
+        return row.getMounted();
+    }
+
     private String error(long nowMs) {
         String error = leader == null || leader.error().isEmpty() ? reads.error(nowMs) : leader.error();
         error = error.isEmpty() ? deletion.error() : error;

@@ -81,7 +81,7 @@ final class Housekeeping {
         repeat(() -> directory.deleteRemoved(image.get()), REMOVED_MS);
     }
 
-    private void repeat(Runnable task, long everyMs) {
+    void repeat(Runnable task, long everyMs) {
         // The tasks end with the thread.
         Future<?> unused = thread.scheduleWithFixedDelay(() -> guarded(task), everyMs, everyMs, TimeUnit.MILLISECONDS);
     }

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.OpenTransaction;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.runtime.read.ReaderCut;
+import io.tidemark.engine.runtime.read.RetractionIndex;
 import io.tidemark.engine.tier.TierEpochs;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.TierContent;
 import java.util.function.Consumer;
@@ -60,6 +63,7 @@ record LocalCopy(
                 replica.epochs().starts(),
                 replica.transactions().markers(),
                 ReaderCut.of(image.get(), key, () -> true).visibility(),
+                Erasure.of(RetractionIndex.recordsOf(Erasures.of(image.get(), key.topicId()), key.partition())),
                 TierSource.releaseCountOf(log));
     }
 }

@@ -53,6 +53,7 @@ public final class PartitionEngine {
     private final PartitionDirectory directory;
     private final AssignmentTracker tracker;
     private final Housekeeping housekeeping;
+    private final BrokerErasures erasures;
     private final HighWatermarkHints hints;
     private final MetadataClient metadata;
     private final EngineMetrics metrics;
@@ -146,6 +147,7 @@ public final class PartitionEngine {
         store.onRestWanted(log -> directory.rest(new PartitionKey(log.topicId(), log.partition())));
         tracker = new AssignmentTracker(parts.identity().brokerId(), directory, parts.metrics());
         housekeeping = new Housekeeping(threads, directory, hints, topics, metadata::image, parts.clock());
+        erasures = new BrokerErasures(brokerId, metadata, directory, store, threads.cleaner());
         retentionCheckMs = settings.retentionCheckMs();
     }
 
@@ -290,6 +292,7 @@ public final class PartitionEngine {
         hints.retain(key -> metadata.image().topics().containsKey(key.topicId()) || logs.has(key));
         directory.noteUnclaimed(metadata.image());
         housekeeping.start(retentionCheckMs);
+        housekeeping.repeat(erasures::check, BrokerErasures.CHECK_MS);
     }
 
     /**

@@ -57,6 +57,7 @@ final class TierLeader {
     private final int leaderEpoch;
     private final HeadWriter head;
     private final TierAudit audit = new TierAudit();
+    final TierErasure erasure = new TierErasure();
     private final TierPace pace;
     private final TierStart logStart;
 
@@ -171,20 +172,22 @@ final class TierLeader {
         }
         logStart.expire(row, policy, oldestVersion == row.getVersion() ? oldest : List.of(), nowMs);
         logStart.commit(row, nowMs);
-        if (row.getClosed()) {
-            return;
-        }
-        if (hasChecked()) {
+        if (hasChecked() && !row.getClosed()) {
             head.check(row.getContent(), nowMs);
         }
-        TierPolicy.Upload upload = dueUpload(row, policy, nowMs);
+        TierPolicy.Upload upload = row.getClosed() ? null : dueUpload(row, policy, nowMs);
         if (nowMs < retryMs) {
             return;
         }
-        if (running == null) {
+        if (running == null && (row.getClosed() || state == State.CHECKED)) {
+            String prefix = TierKey.prefix(Tiers.id(host.ports.image().get()), host.key);
+            TierJob erase = erasure.next(row, prefix, () -> describe(topic), nowMs);
+            running = erase == null ? null : new TierRun(erase, row, Kind.ERASE);
+        }
+        if (running == null && !row.getClosed()) {
             running = next(row, topic, policy, upload, nowMs);
         }
-        if (running != null && !running.isInFlight()) {
+        if (running != null && !running.isInFlight() && (running.kind == Kind.ERASE || !row.getClosed())) {
             advance(running);
         }
     }
@@ -219,6 +222,9 @@ final class TierLeader {
         }
         if (job.kind == Kind.REPAIR) {
             endAudit(nowMs);
+            return;
+        } else if (job.kind == Kind.ERASE) {
+            erasure.onFinished(job.job);
             return;
         }
         oldest = Objects.requireNonNull(done.oldest());

@@ -24,6 +24,8 @@ final class TierRun {
         CHECK,
         /** Looks for lost objects, and uploads their records again. */
         REPAIR,
+        /** Removes erased records from the objects. */
+        ERASE,
         /** Uploads new records, if there are any, and writes a root. */
         UPLOAD
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.LogRepair;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.MappedReads;
@@ -21,6 +22,7 @@ import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.TierRoot;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,6 +36,7 @@ record TierSource(
         List<EpochHistory.Start> epochs,
         MarkerIndex markers,
         MirrorCuts.Visibility visibility,
+        Erasure erasure,
         int releaseCount)
         implements UploadJob.Source {
     static int releaseCountOf(PartitionLog log) {
@@ -76,9 +79,9 @@ record TierSource(
         }
     }
 
-    /** Another cluster that reads the objects does not know what a failover has voided. */
+    /** Another cluster that reads the objects does not know what a failover has voided. The disk may still have erased records. */
     private LogSlice withoutVoids(LogSlice slice) {
-        if (visibility.voids().isEmpty()) {
+        if (visibility.voids().isEmpty() && erasure.records().isEmpty()) {
             return slice;
         }
         List<StampedBatch> batches = new ArrayList<>();
@@ -88,9 +91,14 @@ record TierSource(
             batches.add(new StampedBatch(
                     visibility.isVoid(endOffset, leaderEpoch, CommitTimes.of(batch))
                             ? BatchSubset.placeholder(RecordBatch.baseOffset(batch), endOffset, leaderEpoch)
-                            : batch,
+                            : erasure.mayChange(batch, stamp) ? erasure.apply(copyOf(batch), stamp) : batch,
                     stamp));
         });
         return new BlockSlice(batches, slice.endOffset());
+    }
+
+    /** Decompression must not touch a mapped page. */
+    private static ByteBuffer copyOf(ByteBuffer batch) {
+        return ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
     }
 }

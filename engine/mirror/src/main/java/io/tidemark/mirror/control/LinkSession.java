@@ -2,6 +2,7 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.FormerChains;
 import io.tidemark.mirror.sync.LinkStep;
@@ -30,16 +31,19 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.Reverse;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReviewAccess;
 import io.tidemark.mirror.sync.switches.SwitchRequest.SendRedirect;
 import io.tidemark.mirror.sync.switches.SwitchRequest.StoreStayingNames;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.wire.ErasedCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -191,7 +195,20 @@ final class LinkSession implements AutoCloseable {
                             sourceTopics,
                             partitions(link),
                             target.broker().clock().wallMs()));
+            control().record(receipts.erasures(erasedUntilMs(link, sync.followed())));
         }
+    }
+
+    private Map<UUID, Long> erasedUntilMs(MirrorLink link, List<TopicSync.Pair> followed) {
+        Map<UUID, Long> times = new TreeMap<>();
+        for (TopicSync.Pair pair : followed) {
+            BackupStatus status =
+                    target.image().rows(BackupCommands.TABLE).get(pair.local().topicId());
+            if (status != null) {
+                times.put(pair.source().topicId(), ErasedCopies.erasedUntilMs(status, link.getSourceClusterId()));
+            }
+        }
+        return times;
     }
 
     private Map<String, List<Long>> openEnds(List<TopicSync.Pair> followed) {

@@ -4,12 +4,16 @@ package io.tidemark.mirror.sync;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.wire.ErasedCopies;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -21,6 +25,7 @@ public final class Receipts {
 
     private final MirrorReceipt sender;
     private final Set<UUID> reported = new HashSet<>();
+    private final Map<UUID, Long> confirmed = new HashMap<>();
     private long intervalStartMs;
 
     /** For the named link of the target cluster {@code clusterId}. */
@@ -37,6 +42,7 @@ public final class Receipts {
         if (nowMs < intervalStartMs || nowMs - intervalStartMs >= INTERVAL_MS) {
             intervalStartMs = nowMs;
             reported.clear();
+            confirmed.clear();
         }
         var ages = partitions.stream()
                 .filter(status -> status.getState() == MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING
@@ -54,6 +60,26 @@ public final class Receipts {
                         .build());
             }
         }
+        return due;
+    }
+
+    /**
+     * Confirms the erasures that every copy in the target has carried out: at once, and again in each interval.
+     *
+     * @param erasedUntilMs by source topic id
+     */
+    public List<BackupStatus> erasures(Map<UUID, Long> erasedUntilMs) {
+        List<BackupStatus> due = new ArrayList<>();
+        erasedUntilMs.forEach((topicId, untilMs) -> {
+            if (untilMs > 0 && !untilMs.equals(confirmed.put(topicId, untilMs))) {
+                due.add(BackupStatus.newBuilder()
+                        .setTopicId(Uuids.toBytes(topicId))
+                        .addCopies(ErasedCopy.newBuilder()
+                                .setName(ErasedCopies.standby(sender))
+                                .setErasedUntilMs(untilMs))
+                        .build());
+            }
+        });
         return due;
     }
 }

@@ -29,6 +29,9 @@ public final class RetractionMutants {
                                 "resumeOffset",
                                 new Change.CallReturns("lastUncleanLeaderEpoch", -1))),
                 mutant(
+                        "confirms-too-early",
+                        site("metadata.control.ErasureRecording", "isClean", new Change.Returns(true))),
+                mutant(
                         "splits-no-batch",
                         site("engine.request.PartitionRead", "needsSplit", new Change.Returns(false))),
                 mutant(

@@ -64,6 +64,10 @@ final class RetractionLedger {
     private final Prng prng;
     private final long submitsFromMs;
     private final boolean trustsClocks;
+
+    /** Whether some of the selections are erased. */
+    boolean erases;
+
     private final List<Selection> selections = new ArrayList<>();
 
     /** By id: the brokers that were running when the retraction had been committed. */
@@ -72,9 +76,9 @@ final class RetractionLedger {
     /** By id: the partition's leader epoch when the retraction had been committed. */
     private final Map<String, Integer> storedEpochs = new HashMap<>();
 
-    private record RecordId(int leaderEpoch, long offset) {}
+    record RecordId(int leaderEpoch, long offset) {}
 
-    private record Selection(Retraction request, PartitionKey key, Set<RecordId> records) {
+    record Selection(Retraction request, PartitionKey key, Set<RecordId> records) {
         @Nullable
         Retraction rowIn(ClusterImage image) {
             return image.rows(Retractions.TABLE).get(Retractions.key(request));
@@ -170,10 +174,12 @@ final class RetractionLedger {
                 }
             }
         }
+        boolean isErasure = erases && prng.chance(0.2);
         Retraction request = Retraction.newBuilder()
                 .setId("r" + selections.size())
                 .setTopicId(WireIds.toWire(key.topicId()))
-                .setFormat(isScattered ? RetractedSpans.FORMAT : 0)
+                .setErased(isErasure)
+                .setFormat(isScattered || isErasure ? RetractedSpans.FORMAT : 0)
                 .addSpans(span)
                 .build();
         selections.add(new Selection(request, key, records));
@@ -197,10 +203,19 @@ final class RetractionLedger {
         return !inForce.isEmpty();
     }
 
+    /** The erasures that the quorum has stored. */
+    List<Selection> erasures() {
+        return selections.stream()
+                .filter(each ->
+                        each.request.getErased() && each.rowIn(stage.quorum().image()) != null)
+                .toList();
+    }
+
     private List<Selection> inForce() {
         ClusterImage image = stage.quorum().image();
         return selections.stream()
                 .filter(each -> each.isInForce(image)
+                        && !each.request.getErased()
                         && !Objects.requireNonNull(image.topics().get(each.key.topicId()))
                                 .isDeleted())
                 .toList();
@@ -233,7 +248,7 @@ final class RetractionLedger {
     /** Call it as the broker responds. Returns the offset after the batches. */
     long judge(SimBroker broker, PartitionKey key, FetchRequest request, FetchedPartition read) {
         List<Selection> own = selections.stream()
-                .filter(each -> each.key.equals(key) && !request.getTransfer())
+                .filter(each -> each.key.equals(key) && (each.request.getErased() || !request.getTransfer()))
                 .toList();
         long offset = request.getPartitions(0).getFetchOffset();
         for (ByteBuffer batch : SimTier.batchesOf(read)) {
@@ -294,7 +309,8 @@ final class RetractionLedger {
                 require(isWritten(delivered, written), KEPT);
             } else {
                 boolean mayBeAborted = RecordBatch.isTransactional(written) && !request.getRawBatches();
-                require(mayBeAborted, KEPT);
+                // A follower can copy a rewritten batch before its metadata has the erasure.
+                require(mayBeAborted || covering.stream().anyMatch(this::isErased), KEPT);
             }
         }
 
@@ -307,6 +323,12 @@ final class RetractionLedger {
                 world.reached("retraction: a lost offset");
                 require(written == null || RecordBatch.count(written) == 0, RESERVED);
             }
+        }
+
+        private boolean isErased(Selection selection) {
+            return selection.request.getErased()
+                    && selection.records.contains(id)
+                    && selection.isInForce(stage.quorum().image());
         }
 
         private boolean isReinstated(Selection selection) {

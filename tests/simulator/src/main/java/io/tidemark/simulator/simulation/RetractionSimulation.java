@@ -51,6 +51,7 @@ final class RetractionSimulation {
     private final Prng prng;
     private final Operator operator;
     private final RetractionLedger ledger;
+    private final ErasureCheck erasures;
     private final @Nullable SimTier tier;
     private final List<SimTransactionalApp> apps = new ArrayList<>();
 
@@ -64,6 +65,8 @@ final class RetractionSimulation {
         this.ledger = new RetractionLedger(stage, operator, prng.fork("ledger"), submitsFromMs, seed % 4 != 0);
         // Uploaded offsets are never reused, so some runs with an unclean election must lack a tier.
         this.tier = prng.chance(0.5) && !plansWait ? new SimTier(stage) : null;
+        ledger.erases = seed % 3 == 1;
+        this.erasures = new ErasureCheck(stage, ledger, tier);
         world.after(600_000, null, World.FAULT, () -> {
             for (int topic = 0; topic < stage.config().topics(); topic++) {
                 operator.createTopic(topic);
@@ -113,6 +116,7 @@ final class RetractionSimulation {
     private void step() {
         world.after(STEP_MICROS, null, World.TICK, () -> {
             ledger.watch();
+            erasures.watch();
             List<PartitionKey> keys = partitions();
             if (!keys.isEmpty()) {
                 PartitionKey key = prng.pick(keys);
@@ -203,6 +207,7 @@ final class RetractionSimulation {
             pass(500);
         }
         partitions().forEach(this::sweep);
+        erasures.searchAgain();
     }
 
     /** A partition without a leader has lost all its eligible replicas, and waits for an operator. */

@@ -17,6 +17,7 @@ class RetractionMutantsTest {
             "retraction-ignores-the-epoch", "R2 ",
             "retraction-ignores-the-bitmap", "R2 ",
             "retraction-reuses-offsets", "R6 ",
+            "retraction-confirms-too-early", "E1 ",
             "retraction-splits-no-batch", "R1 ",
             "retraction-applies-to-uploads", "the tier holds only committed records");
 

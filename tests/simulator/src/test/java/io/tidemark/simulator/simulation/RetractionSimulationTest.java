@@ -30,7 +30,9 @@ class RetractionSimulationTest {
         assertThat(passed).as("%s", report).isTrue();
         assertThat(String.join("\n", report))
                 .contains("at a follower", "in the tier", "a lost offset", "a split batch", "started later")
-                .contains("a marker in a span", "a reinstated record", "a reused offset", "between scattered ones");
+                .contains("a marker in a span", "a reinstated record", "a reused offset", "between scattered ones")
+                .contains("an erasure is confirmed")
+                .doesNotContain("cannot be searched");
     }
 
     @Test

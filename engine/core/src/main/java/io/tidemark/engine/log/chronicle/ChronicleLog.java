@@ -6,6 +6,7 @@ import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.DigestTable;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.EpochStart;
+import io.tidemark.engine.log.ErasableLog;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.log.LogRepair;
@@ -15,7 +16,6 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.log.chronicle.files.Pace;
-import io.tidemark.engine.log.chronicle.files.SegmentGoneException;
 import io.tidemark.engine.log.chronicle.journal.Journal;
 import io.tidemark.engine.log.chronicle.segment.BlockSize;
 import io.tidemark.engine.log.chronicle.segment.LogView;
@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The log of one partition on Chronicle Queue, one excerpt per batch, one cycle per segment. */
-final class ChronicleLog implements PartitionLog, LogRepair.Owner {
+final class ChronicleLog implements PartitionLog, LogRepair.Owner, ErasableLog.Owner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ChronicleLog.class);
 
     private final LogState state;
@@ -44,7 +44,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
     private final Housekeeping housekeeping;
     private final LogScrub scrub;
     private final LogRepair repair;
-    private final LogCleaner cleaner;
+    private final LogRewrites rewrites;
     private final ProducerReplay folds;
     private final LogDigests digests;
     private final LogPlace place;
@@ -83,7 +83,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         this.journal = new LogJournal(place, state, shared, this::releaseIfResting);
         this.flush = new LogFlush(state, journal, place.parts().host());
         this.segmentBytes = config.segmentBytes();
-        this.cleaner = new LogCleaner(place, state, housekeeping, folds);
+        this.rewrites = new LogRewrites(this, state, new LogCleaner(place, state, housekeeping, folds), appender);
         housekeeping.delete(recovery.superseded());
         housekeeping.catchUp();
     }
@@ -272,15 +272,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
 
     @Override
     public CompactionReport compact(CompactionPolicy policy, long nowMs, long upperOffset) throws IOException {
-        try {
-            return noting(() -> cleaner.run(policy, segmentBytes, nowMs, upperOffset));
-        } catch (IOException failed) {
-            if (state.isClosed() || failed instanceof SegmentGoneException) {
-                // The log or the segment was deleted during the pass.
-                return CompactionReport.nothing(state.cleanedEndOffset());
-            }
-            throw failed;
-        }
+        return rewrites.compact(policy, segmentBytes, nowMs, upperOffset);
     }
 
     @Override
@@ -302,7 +294,7 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         }
     }
 
-    private void change(Write write) throws IOException {
+    void change(Write write) throws IOException {
         exclusively(() -> {
             touch();
             write.run();
@@ -322,11 +314,11 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
 
     /** An operation that reads batches. */
     @FunctionalInterface
-    private interface Walk<T> {
+    interface Walk<T> {
         T go() throws IOException;
     }
 
-    private <T> T noting(Walk<T> walk) throws IOException {
+    <T> T noting(Walk<T> walk) throws IOException {
         try {
             return walk.go();
         } catch (IOException failed) {
@@ -441,6 +433,11 @@ final class ChronicleLog implements PartitionLog, LogRepair.Owner {
     @Override
     public LogRepair repair() {
         return repair;
+    }
+
+    @Override
+    public ErasableLog erasable() {
+        return rewrites;
     }
 
     /** Verifies the segments. Runs on the scrubber thread. */

@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -357,6 +358,20 @@ public final class ChronicleLogStore implements LogStore {
             Files.move(path, stray, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.forceDirectory(directory);
         }
+    }
+
+    @Override
+    public BooleanSupplier wipeJournal() {
+        return journal.wipe();
+    }
+
+    @Override
+    public String deleteRemnants(UUID topicId, long untilMs) throws IOException {
+        return Remnants.delete(directory, topicId, untilMs, partition -> {
+            Opening opening = open.get(new LogIdentity(topicId, partition));
+            ChronicleLog log = opening == null ? null : opening.log;
+            return log != null && !log.repair().mayHaveGaps();
+        });
     }
 
     /** Forgets and returns the directory of a closed log that is about to be renamed; null if there is none. */

@@ -312,6 +312,11 @@ final class Housekeeping {
         return entry != null && entry.generation() == segment.generation();
     }
 
+    /** Whether the files of all segments that the log has dropped are deleted. */
+    boolean hasDeletedAll() {
+        return toDelete.isEmpty() && state.view().trimmedSpans() == 0;
+    }
+
     /** Whether segments were deleted since the last call. */
     boolean takeListingStale() {
         boolean stale = listingStale;

@@ -21,6 +21,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,12 +127,17 @@ final class LogAppender implements Closeable {
     /** Starts a segment without a batch. Its first record repeats the current leader epoch. */
     void roll() throws IOException {
         state.requireUsable();
+        int number = state.view().spans().isEmpty() ? -1 : lastSegmentNumber();
         beginRecord(true);
         // After an untrusted tail, beginRecord has rolled already.
-        if (isRollDue()) {
+        if (number >= 0 && number == lastSegmentNumber()) {
             current = null;
             writeEpoch(state.epochs().lastEpoch());
         }
+    }
+
+    private int lastSegmentNumber() {
+        return Objects.requireNonNull(state.view().last()).segment().number();
     }
 
     /** Whether the last segment holds only deleted records, so that a roll frees its space. */

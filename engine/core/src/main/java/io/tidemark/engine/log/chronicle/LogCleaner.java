@@ -5,6 +5,8 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
+import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.log.MappedReads;
 import io.tidemark.engine.log.chronicle.files.Envelope;
@@ -24,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,7 +94,12 @@ final class LogCleaner {
         List<SegmentSpan> left = sealed;
         while (!left.isEmpty() && left.get(0).baseOffset() < compactor.mappedEndOffset()) {
             List<SegmentSpan> group = new ArrayList<>();
-            Pass pass = new Pass(compactor, pace, policy, view.cuts());
+            Pass pass = new Pass(
+                    (batch, stamp) -> compactor.filter(batch),
+                    (first, next) -> policy.mayMerge(first.retained(), next.retained())
+                            && next.baseOffset() < compactor.mappedEndOffset(),
+                    pace,
+                    view.cuts());
             long[] sizes = place.parts().volume().isNearlyFull()
                     ? cleanSparingly(left.get(0), group, pass)
                     : clean(left, group, segmentBytes, pass);
@@ -186,7 +194,53 @@ final class LogCleaner {
         }
     }
 
-    private record Pass(Compactor compactor, Pace pace, CompactionPolicy policy, long cuts) {}
+    /** Returns what is left of a batch; null for nothing. */
+    @FunctionalInterface
+    private interface Filter {
+        @Nullable
+        ByteBuffer apply(ByteBuffer batch, long stamp) throws IOException;
+    }
+
+    private record Pass(Filter filter, BiPredicate<SegmentSpan, SegmentSpan> mayMerge, Pace pace, long cuts) {}
+
+    /** See {@link ErasableLog#erase}. */
+    synchronized ErasableLog.Outcome erase(Erasure erasure, Pace pace) throws IOException {
+        state.requireUsable();
+        LogView view = state.view();
+        Pass pass = new Pass(erasure::apply, (first, next) -> false, pace, view.cuts());
+        ErasableLog.Outcome outcome = ErasableLog.Outcome.CLEAN;
+        for (SegmentSpan span : view.live()) {
+            if (span.isWhole() && !changes(span, erasure, pace)) {
+                continue;
+            } else if (span.equals(view.last())) {
+                outcome = ErasableLog.Outcome.NEEDS_ROLL;
+                continue;
+            }
+            // Saves the digests by which a retry of an erased batch is recognized.
+            var unused = replay.beforeCompacting(view, span.endOffset());
+            var sizes = clean(List.of(span), new ArrayList<>(), 0, pass);
+            if (sizes.length == 0 || state.view().indexOf(span.segment()) >= 0) {
+                outcome = ErasableLog.Outcome.UNFINISHED;
+            }
+            housekeeping.run();
+        }
+        housekeeping.run();
+        boolean isSettled = housekeeping.hasDeletedAll() && state.view().cuts() == view.cuts();
+        return isSettled || outcome != ErasableLog.Outcome.CLEAN ? outcome : ErasableLog.Outcome.UNFINISHED;
+    }
+
+    private boolean changes(SegmentSpan span, Erasure erasure, Pace pace) throws IOException {
+        boolean[] found = {false};
+        if (erasure.mayChange(span.baseOffset(), span.endOffset())) {
+            forEach(span, span.baseOffset(), at -> {
+                boolean isCandidate = erasure.mayChange(at.batch(), at.stamp());
+                pace.used(isCandidate ? at.batchBytes() : RecordBatch.HEADER_BYTES);
+                found[0] = isCandidate && erasure.changes(copyOf(at), at.stamp());
+                return !found[0] && erasure.mayChange(at.batchEndOffset(), span.endOffset());
+            });
+        }
+        return found[0];
+    }
 
     /** As {@link #clean}, with the least space: it copies only a segment that changes, and deletes the original at once. */
     private long[] cleanSparingly(SegmentSpan span, List<SegmentSpan> group, Pass pass) throws IOException {
@@ -194,7 +248,7 @@ final class LogCleaner {
         forEach(span, span.baseOffset(), at -> {
             ByteBuffer batch = copyOf(at);
             pass.pace().used(batch.remaining());
-            changes[0] |= !batch.equals(pass.compactor().filter(batch));
+            changes[0] |= !batch.equals(pass.filter().apply(batch, at.stamp()));
             return !changes[0];
         });
         if (!changes[0]) {
@@ -261,8 +315,7 @@ final class LogCleaner {
             DenseBatches dense = new DenseBatches(writer::addBatch, cleaned.baseOffset());
             for (SegmentSpan span : left) {
                 boolean fits = cleaned.batchBytes() + span.sizeBytes() <= segmentBytes
-                        && pass.policy().mayMerge(left.get(0).retained(), span.retained())
-                        && span.baseOffset() < pass.compactor().mappedEndOffset();
+                        && pass.mayMerge().test(left.get(0), span);
                 if (!group.isEmpty() && !fits) {
                     break;
                 }
@@ -281,7 +334,7 @@ final class LogCleaner {
         forEach(span, span.baseOffset(), at -> {
             ByteBuffer batch = copyOf(at);
             pass.pace().used(batch.remaining());
-            ByteBuffer left = pass.compactor().filter(batch);
+            ByteBuffer left = pass.filter().apply(batch, at.stamp());
             appendMs[0] = ArrivalStamp.timeMs(at.stamp());
             changed[0] |= !batch.equals(left);
             if (left == null) {

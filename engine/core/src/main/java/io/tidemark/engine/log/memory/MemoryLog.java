@@ -8,6 +8,7 @@ import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.EpochStart;
+import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.HeapSlice;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFold;
@@ -103,7 +104,7 @@ public final class MemoryLog implements PartitionLog {
             startSegmentAt(logEndOffset());
         }
         epochs.assign(RecordBatch.leaderEpoch(batch), RecordBatch.baseOffset(batch));
-        last().add(copyOf(batch), ArrivalStamp.orApproximate(stamp, nowMs));
+        last().add(MemorySegment.copyOf(batch), ArrivalStamp.orApproximate(stamp, nowMs));
         dropBelowStart();
     }
 
@@ -258,7 +259,7 @@ public final class MemoryLog implements PartitionLog {
                     base,
                     baseIsWhole);
         }
-        beginAt(offset, folded == null ? null : copyOf(folded), folded != null);
+        beginAt(offset, folded == null ? null : MemorySegment.copyOf(folded), folded != null);
         segments.clear();
         epochs.clear();
         logStartOffset = offset;
@@ -437,6 +438,11 @@ public final class MemoryLog implements PartitionLog {
         }
     }
 
+    public synchronized void erase(Erasure erasure) {
+        segments.forEach(segment -> segment.erase(erasure));
+        generation++;
+    }
+
     /** Increases whenever batches are removed or rewritten. While it stays the same, the log has only been appended to. */
     public synchronized long generation() {
         return generation;
@@ -489,11 +495,5 @@ public final class MemoryLog implements PartitionLog {
 
     private MemorySegment last() {
         return segments.get(segments.size() - 1);
-    }
-
-    private static ByteBuffer copyOf(ByteBuffer batch) {
-        ByteBuffer copy = ByteBuffer.allocate(batch.remaining());
-        copy.put(batch.duplicate()).flip();
-        return copy.asReadOnlyBuffer();
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.memory;
 
+import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
@@ -120,5 +121,19 @@ final class MemorySegment {
             maxTimestampMs = Math.max(maxTimestampMs, RecordBatch.maxTimestampMs(batch));
         }
         return new RetainedSegment(endOffset(), sizeBytes, maxTimestampMs, lastAppendMs);
+    }
+
+    static ByteBuffer copyOf(ByteBuffer batch) {
+        ByteBuffer copy = ByteBuffer.allocate(batch.remaining());
+        copy.put(batch.duplicate()).flip();
+        return copy.asReadOnlyBuffer();
+    }
+
+    void erase(Erasure erasure) {
+        List<StampedBatch> left = new ArrayList<>();
+        for (int i = 0; i < batches.size(); i++) {
+            left.add(new StampedBatch(erasure.apply(batches.get(i), stamp(i)).asReadOnlyBuffer(), stamp(i)));
+        }
+        replaceAll(left);
     }
 }

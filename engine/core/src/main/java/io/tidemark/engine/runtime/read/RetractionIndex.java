@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A broker's retractions by partition. A topic is indexed again only when its own rows change. Thread-safe. */
@@ -22,16 +23,23 @@ public final class RetractionIndex {
     private record Indexed(Map<String, Retraction> table, Map<UUID, Topic> topics) {}
 
     private record Topic(
-            List<Retraction> rows, Map<Integer, HiddenRecords> hidden, Map<Integer, HiddenRecords> reinstated) {
+            List<Retraction> rows,
+            Map<Integer, HiddenRecords> hidden,
+            Map<Integer, HiddenRecords> reinstated,
+            Map<Integer, HiddenRecords> erased) {
         static final Topic NONE = of(List.of());
 
         static Topic of(List<Retraction> rows) {
-            return new Topic(rows, byPartition(rows, false), byPartition(rows, true));
+            return new Topic(
+                    rows,
+                    byPartition(rows, row -> !row.getReinstated()),
+                    byPartition(rows, Retraction::getReinstated),
+                    byPartition(rows, Retraction::getErased));
         }
 
-        private static Map<Integer, HiddenRecords> byPartition(List<Retraction> rows, boolean areReinstated) {
+        private static Map<Integer, HiddenRecords> byPartition(List<Retraction> rows, Predicate<Retraction> isWanted) {
             return rows.stream()
-                    .filter(row -> row.getReinstated() == areReinstated)
+                    .filter(isWanted)
                     .flatMap(row -> row.getSpansList().stream())
                     .collect(Collectors.groupingBy(
                             RetractedSpan::getPartition,
@@ -45,6 +53,19 @@ public final class RetractionIndex {
         return topic.hidden.isEmpty()
                 ? HiddenRecords.NONE
                 : topic.hidden.getOrDefault(key.partition(), HiddenRecords.NONE);
+    }
+
+    /** Those of them that not even a transfer gets. */
+    public HiddenRecords erased(ClusterImage image, PartitionKey key) {
+        return topic(image, key).erased.getOrDefault(key.partition(), HiddenRecords.NONE);
+    }
+
+    /** The records of some rows in one partition. */
+    public static HiddenRecords recordsOf(List<Retraction> rows, int partition) {
+        return new HiddenRecords(rows.stream()
+                .flatMap(row -> row.getSpansList().stream())
+                .filter(span -> span.getPartition() == partition)
+                .toList());
     }
 
     /** What compaction must know of a partition's retractions. */

@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -233,6 +234,14 @@ final class JournaledStore {
         discard(partition);
         store.delete(LogFiles.IDENTITY.topicId(), partition);
         onDisk.keySet().removeIf(file -> file.startsWith(directoryOf(partition)));
+    }
+
+    BooleanSupplier wipeJournal() {
+        return store.wipeJournal();
+    }
+
+    String deleteRemnants(long untilMs) throws IOException {
+        return store.deleteRemnants(LogFiles.IDENTITY.topicId(), untilMs);
     }
 
     void kill() throws IOException {

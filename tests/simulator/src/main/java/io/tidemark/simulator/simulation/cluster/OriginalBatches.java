@@ -42,11 +42,7 @@ public final class OriginalBatches {
     /** Compacts a log after saving the batches that it may rewrite. */
     CompactionReport compact(PartitionLog log, CompactionPolicy policy, long nowMs, long upperOffset)
             throws IOException {
-        log.scan(0, batch -> {
-            if (!isRewritten(batch)) {
-                ofEpoch(batch).put(RecordBatch.baseOffset(batch), appended.withFlag(batch));
-            }
-        });
+        remember(log);
         CompactionReport report = log.compact(policy, nowMs, upperOffset);
         if (report.bytesBefore() > 0) {
             log.scan(0, batch -> {
@@ -151,5 +147,14 @@ public final class OriginalBatches {
     public static boolean isRewritten(ByteBuffer batch) {
         return RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)
                 || BatchSubset.deleteHorizonMs(batch) >= 0;
+    }
+
+    /** Keeps the log's batches as they are before a rewrite. */
+    void remember(PartitionLog log) throws IOException {
+        log.scan(0, batch -> {
+            if (!isRewritten(batch)) {
+                ofEpoch(batch).put(RecordBatch.baseOffset(batch), appended.withFlag(batch));
+            }
+        });
     }
 }

@@ -5,6 +5,8 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.EpochStart;
+import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.LogFold;
@@ -13,6 +15,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.PartitionLog.BatchVisitor;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.memory.MemoryLog;
 import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +24,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A log as one incarnation of a process has it: the stored one, behind the moods of its disk. */
-final class SimLog implements PartitionLog {
+final class SimLog implements PartitionLog, ErasableLog.Owner, ErasableLog {
     private final PartitionLog stored;
     private final SimDisk disk;
     private final World world;
@@ -260,5 +263,29 @@ final class SimLog implements PartitionLog {
     public void rollIfDue() throws IOException {
         requireSpace("roll refused by a full disk");
         stored.rollIfDue();
+    }
+
+    @Override
+    public ErasableLog erasable() {
+        return this;
+    }
+
+    @Override
+    public Outcome erase(Erasure erasure, long bytesPerSecond) throws IOException {
+        requireUsable();
+        requireSpace("erasure refused by a full disk");
+        if (closed) {
+            return Outcome.UNFINISHED;
+        }
+        originals.remember(stored);
+        // As on a disk, the rewritten segments are fsynced.
+        stored.flush();
+        ((MemoryLog) stored).erase(erasure);
+        return Outcome.CLEAN;
+    }
+
+    @Override
+    public void roll() {
+        throw new IllegalStateException("a log in memory rewrites its last segment too");
     }
 }

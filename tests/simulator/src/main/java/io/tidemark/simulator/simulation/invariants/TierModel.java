@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.simulator.simulation.invariants;
 
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.Retractions;
+import java.util.stream.Stream;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.tier.Head;
 import io.tidemark.engine.tier.Heartbeat;
@@ -9,10 +12,12 @@ import io.tidemark.engine.tier.TierException;
 import io.tidemark.engine.tier.TierKey;
 import io.tidemark.engine.tier.TierTree;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Tiers;
+import io.tidemark.record.BatchSubset;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
 import io.tidemark.simulator.simulation.cluster.SimStore;
@@ -137,7 +142,7 @@ public final class TierModel {
         for (long offset = content.getStartOffset(); offset < content.getEndOffset(); ) {
             TierBlock block = tree.block(tree.blocksFrom(content, offset).get(0));
             for (StampedBatch next : block.batches(offset, Integer.MAX_VALUE, Long.MAX_VALUE)) {
-                ByteBuffer batch = next.batch();
+                ByteBuffer batch = beforeErasures(key, next.batch());
                 long baseOffset = RecordBatch.baseOffset(batch);
                 ByteBuffer earlier = known.put(baseOffset, batch);
                 if (baseOffset > offset || (earlier != null && !earlier.equals(batch))) {
@@ -150,6 +155,27 @@ public final class TierModel {
                 }
             }
         }
+    }
+
+    /** The batch as it was written, if erasures may have removed records from it and the rest are unchanged. */
+    private ByteBuffer beforeErasures(PartitionKey key, ByteBuffer batch) {
+        ClusterImage image = stage.quorum().image();
+        // The quorum may have purged the topic since this root.
+        if (Stream.of(Retractions.TABLE, Retractions.RETIRED)
+                .flatMap(table -> image.rows(table).values().stream())
+                .noneMatch(row -> row.getErased() && Uuids.of(row.getTopicId()).equals(key.topicId()))) {
+            return batch;
+        }
+        ByteBuffer written = stage.oracle()
+                .truth(key)
+                .originals()
+                .appended()
+                .covering(RecordBatch.baseOffset(batch), RecordBatch.leaderEpoch(batch));
+        return written != null
+                        && RecordBatch.count(batch) < RecordBatch.count(written)
+                        && BatchSubset.isSubset(batch, written)
+                ? written
+                : batch;
     }
 
     private void checkContiguous(TierContent content) throws TierException {

@@ -12,6 +12,8 @@ final class Frames {
     static final int HEAD_BYTES = 24;
     static final int MAX_BYTES = 512 << 10;
 
+    private static final byte[] PADDING = new byte[BLOCK_BYTES];
+
     private Frames() {}
 
     /** A buffer that begins at a block boundary in memory, as direct I/O requires. */
@@ -29,6 +31,8 @@ final class Frames {
         frame.putInt(4, length).putLong(8, journalId).putLong(16, position);
         frame.putInt(0, checksum(frame, length));
         frame.clear().limit(padded(length));
+        // The rest of the block would keep bytes of an earlier frame beyond a wipe.
+        frame.put(length, PADDING, 0, frame.limit() - length);
     }
 
     /** The position that a frame of this journal claims at this index of a buffer; -1 if none begins there. */

@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +58,8 @@ public final class Journal {
     /** Whether the file has this journal's id, and takes frames. */
     private volatile boolean isReady;
 
+    private final Wipes wipes;
+    private boolean isWiping;
     private volatile boolean hasEnded;
     private volatile boolean isAbandoned;
 
@@ -96,6 +99,7 @@ public final class Journal {
         this.id = header.id();
         this.skipped = Set.copyOf(header.skipped());
         this.head = header.checkpoint();
+        this.wipes = new Wipes(head);
         this.checkpoints = new Checkpoints(logs::settle, wake, host);
     }
 
@@ -184,6 +188,14 @@ public final class Journal {
         return wake;
     }
 
+    /** Overwrites the frames so far. The result tells when that is done, which is never after a failure. */
+    public synchronized BooleanSupplier wipe() {
+        // A start empties the ring.
+        BooleanSupplier isDone = isStarted ? wipes.request() : () -> true;
+        wake.run();
+        return isDone;
+    }
+
     private void declineAll() {
         for (Tail tail = waiting.poll(); tail != null; tail = waiting.poll()) {
             tail.onDeclined();
@@ -207,7 +219,7 @@ public final class Journal {
         if (!continues) {
             return StoreHost.Loop.END;
         }
-        return waiting.isEmpty() && !hasEnded ? checkpoints.idleNanos() : 0;
+        return waiting.isEmpty() && !hasEnded && !isWiping ? checkpoints.idleNanos() : 0;
     }
 
     private Output begin() throws IOException {
@@ -237,7 +249,9 @@ public final class Journal {
                 declineAll();
             }
         }
-        checkpoint(file);
+        // A wipe that begins here gets its checkpoint below, and continues in the step after that has ended.
+        isWiping = wipes.step(file, header, head, to.frame());
+        isWiping |= checkpoint(file);
         return true;
     }
 
@@ -263,13 +277,16 @@ public final class Journal {
         }
     }
 
-    private void checkpoint(RingFile file) throws IOException {
+    /** Returns whether one has ended. */
+    private boolean checkpoint(RingFile file) throws IOException {
         long finished = checkpoints.takeFinished();
         if (finished >= 0) {
             file.writeHeader(header.at(finished));
             header = header.at(finished);
         }
-        checkpoints.startIfDue(head, head - header.checkpoint() >= header.capacity() / 4);
+        checkpoints.startIfDue(
+                head, head - header.checkpoint() >= header.capacity() / 4 || wipes.awaitsCheckpoint(header));
+        return finished >= 0;
     }
 
     /** Whether the largest frame would overwrite one that a replay needs. */

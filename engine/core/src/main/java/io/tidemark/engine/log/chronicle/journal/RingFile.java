@@ -101,13 +101,17 @@ final class RingFile implements Closeable {
 
     /** Writes the next blocks once, because an fsync of blocks that are overwritten changes no metadata. */
     void grow(ByteBuffer scratch) throws IOException {
+        writeAt(zeroed(scratch), RING_START + ringBytes);
+        channel.force(false);
+        ringBytes += scratch.limit();
+    }
+
+    static ByteBuffer zeroed(ByteBuffer scratch) {
         scratch.clear();
         while (scratch.hasRemaining()) {
             scratch.putLong(0);
         }
-        writeAt(scratch.flip(), RING_START + ringBytes);
-        channel.force(false);
-        ringBytes += scratch.limit();
+        return scratch.flip();
     }
 
     /** Gives back the ring's blocks. */

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log;
+
+import java.io.IOException;
+
+/** A log that can remove single records from its files. */
+public interface ErasableLog {
+    /** What a pass has achieved. */
+    enum Outcome {
+        /** No segment has the records, or any that a truncation has removed. */
+        CLEAN,
+        /** The segment that takes appends has some. Repeat the pass after {@link #roll}. */
+        NEEDS_ROLL,
+        /** The log has changed meanwhile. Repeat the pass. */
+        UNFINISHED
+    }
+
+    /** Rewrites the segments that the erasure changes, and deletes the originals. Blocks; any thread. */
+    Outcome erase(Erasure erasure, long bytesPerSecond) throws IOException;
+
+    /** Starts a segment. Owner thread. */
+    void roll() throws IOException;
+
+    /** The log's own if it has one. */
+    interface Owner {
+        ErasableLog erasable();
+    }
+}

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.Erasure;
+import io.tidemark.engine.log.HiddenRecords;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.RetractedSpan;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogErasureTest {
+    private static final String SECRET = "card-4111";
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private JournaledStore store;
+
+    @BeforeEach
+    void open() throws IOException {
+        store = new JournaledStore(directory, 4 << 20);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        store.close();
+    }
+
+    /** Returns the offset of the first value. */
+    private long append(String... values) throws IOException {
+        long end = store.log(0).logEndOffset();
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        for (String value : values) {
+            builder.append(0, null, value.getBytes(StandardCharsets.UTF_8), List.of());
+        }
+        store.log(0).append(builder.build(end, 0), end);
+        store.commit(0);
+        return end;
+    }
+
+    private ErasableLog erasable() throws IOException {
+        return ((ErasableLog.Owner) store.log(0)).erasable();
+    }
+
+    private void erase(long offset) throws IOException {
+        RetractedSpan span = RetractedSpan.newBuilder()
+                .setStartOffset(offset)
+                .setEndOffset(offset + 1)
+                .setArrivedUntilMs(Long.MAX_VALUE)
+                .build();
+        Erasure erasure =
+                new Erasure(new HiddenRecords(List.of(span)), store.log(0).logStartOffset(), 0, 0, batch -> false);
+        if (erasable().erase(erasure, Long.MAX_VALUE) == ErasableLog.Outcome.NEEDS_ROLL) {
+            erasable().roll();
+        }
+        await().pollInSameThread().until(() -> erasable().erase(erasure, Long.MAX_VALUE) == ErasableLog.Outcome.CLEAN);
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile)
+                    .map(file -> directory.relativize(file).toString())
+                    .toList();
+        }
+    }
+
+    private List<String> filesWithTheSecret() throws IOException {
+        List<String> found = new ArrayList<>();
+        for (String file : files()) {
+            if (Files.readString(directory.resolve(file), StandardCharsets.ISO_8859_1)
+                    .contains(SECRET)) {
+                found.add(file);
+            }
+        }
+        return found;
+    }
+
+    @Test
+    void theJournalKeepsNoCopyAndAPowerCutBringsNothingBack() throws IOException {
+        store.enlist(0);
+        long offset = append("x".repeat(1_000), SECRET, "after");
+        erase(offset + 1);
+        assertThat(filesWithTheSecret()).containsExactly("journal");
+        store.enlist(0);
+        BooleanSupplier isWiped = store.wipeJournal();
+        append("during");
+        await().until(isWiped::getAsBoolean);
+        append("later");
+        List<ByteBuffer> acknowledged = store.batches(0);
+
+        store.cutPower();
+        assertThat(filesWithTheSecret()).isEmpty();
+        store.start();
+        assertThat(store.opened(0).damaged()).isFalse();
+        assertThat(store.batches(0)).isEqualTo(acknowledged);
+        assertThat(acknowledged)
+                .filteredOn(batch -> RecordBatch.baseOffset(batch) == offset)
+                .extracting(RecordBatch::count)
+                .containsExactly(2);
+    }
+
+    @Test
+    void oneRecordCostsTheRewriteOfItsSegmentAlone() throws IOException {
+        for (int segment = 0; segment < 5; segment++) {
+            append("first", segment == 2 ? SECRET : "second");
+            erasable().roll();
+        }
+        erase(5);
+        assertThat(files()).filteredOn(name -> name.endsWith(".cleaned")).hasSize(1);
+        assertThat(files()).filteredOn(name -> name.endsWith(".cq4")).hasSize(5);
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+    }
+
+    @Test
+    void trimmedAndTruncatedRecordsGoTooBecauseNoSearchFindsThem() throws IOException {
+        append(SECRET, "kept");
+        long wanted = append(SECRET);
+        store.log(0).trimTo(1);
+        store.log(0).truncateTo(append(SECRET), 0);
+        erase(wanted);
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+        assertThat(store.log(0).logEndOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void onlyFilesThatWereQuarantinedBeforeTheErasureAreDeleted() throws IOException {
+        append("kept");
+        Path damaged = Files.writeString(store.directoryOf(0).resolve("19700101-000009P.cq4.damaged"), SECRET);
+        assertThat(store.deleteRemnants(0)).endsWith(".damaged");
+        assertThat(damaged).exists();
+        assertThat(store.deleteRemnants(Long.MAX_VALUE)).isEmpty();
+        assertThat(damaged).doesNotExist();
+    }
+}
