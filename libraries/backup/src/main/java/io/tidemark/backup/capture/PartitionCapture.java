@@ -399,7 +399,7 @@ public final class PartitionCapture {
         timeline.gaps().stream()
                 .filter(gap -> !GapList.isOpen(gap))
                 .forEach(gap -> pending.onEvent(gap.affected().lastMs() + 1));
-        if (lag() == 0 && topic.latest().settings().isCompacted() && TimelineDraft.isBaseOutgrown(timeline, nowMs)) {
+        if (lag() == 0 && TimelineDraft.isBaseOutgrown(timeline, records.compactedEndOffset(), nowMs)) {
             startTimeline(0, logStartOffset(), nowMs, 0);
         }
     }

@@ -27,8 +27,8 @@ final class TimelineDraft {
     /** A commit time that is further ahead of the backup's estimate of the cluster's clock is wrong. */
     private static final long CLOCK_SKEW_MS = 60_000;
 
-    private static final long BASE_AGE_MS = 7 * 86_400_000L;
-    private static final long BASE_GROWTH_BYTES = 1 << 20;
+    private static final long BASE_AGE_MS = 86_400_000L;
+    private static final long SMALL_BYTES = 1 << 20;
 
     final UnreadTimes unread;
 
@@ -117,14 +117,17 @@ final class TimelineDraft {
     }
 
     /**
-     * A compacted log never moves its start, so only a new base copy lets a prune drop replaced values. One is due when
-     * the last is a week old and more has been added than it held.
+     * A compacted log never moves its start, so only a new base copy lets a prune drop the values that compaction has removed since the
+     * last one. One is due a day after that, and at once if the timeline is small or has doubled.
      */
-    static boolean isBaseOutgrown(Timeline timeline, long nowMs) {
+    static boolean isBaseOutgrown(Timeline timeline, long compactedEndOffset, long nowMs) {
         Timeline.Resume resume = timeline.resume();
         return resume.baseBytes() >= 0
-                && nowMs - resume.openedMs() >= BASE_AGE_MS
-                && resume.bytes() - resume.baseBytes() > Math.max(resume.baseBytes(), BASE_GROWTH_BYTES);
+                && resume.bytes() > 0
+                && Math.min(compactedEndOffset, timeline.endOffset()) > resume.cleanedOffset()
+                && (nowMs - resume.openedMs() >= BASE_AGE_MS
+                        || resume.bytes() <= SMALL_BYTES
+                        || resume.bytes() >= 2 * resume.baseBytes());
     }
 
     static boolean isUnread(Timeline timeline) {

@@ -80,6 +80,15 @@ public final class StoredRetractions {
         }
     }
 
+    /** Every form of the erasures, since each fits another timeline. */
+    public List<Retraction> erasures() {
+        return forms.values().stream()
+                .flatMap(List::stream)
+                .map(Form::row)
+                .filter(Retraction::getErased)
+                .toList();
+    }
+
     /** When a retraction was first listed. */
     public long firstSeenMs(String id) {
         return Objects.requireNonNull(forms.get(id)).get(0).seenMs;

@@ -19,6 +19,7 @@ final class IndexRewrite {
     private final Repository snapshot;
     private final RepositoryWriter writer;
     private final Retention retention;
+    private final ChunkErasure erasure;
     private final boolean merges;
     private final List<String> indexes = new ArrayList<>();
     private final List<String> replaced = new ArrayList<>();
@@ -37,7 +38,9 @@ final class IndexRewrite {
     /** The new list of index objects, those that are no longer in it, and how much smaller the packs are. */
     record Result(List<String> indexes, List<String> replaced, long freedBytes, long unreadablePacks) {}
 
-    IndexRewrite(Repository snapshot, RepositoryWriter writer, Retention retention, boolean merges) {
+    IndexRewrite(
+            Repository snapshot, RepositoryWriter writer, Retention retention, ChunkErasure erasure, boolean merges) {
+        this.erasure = erasure;
         this.snapshot = snapshot;
         this.writer = writer;
         this.retention = retention;
@@ -58,7 +61,7 @@ final class IndexRewrite {
                     .toList();
             boolean unchanged = neededStarts.size() == index.logStarts().size()
                     && neededInterludes.size() == index.interludeEntries().size()
-                    && index.packs().stream().allMatch(pack -> retention.freeableBytes(pack) == 0)
+                    && index.packs().stream().noneMatch(this::changes)
                     && !hasAdjacentSmallPacks(index);
             // Small indexes are merged, which keeps their list short.
             if (unchanged && index.entries() >= Index.ENTRIES_TARGET / 2) {
@@ -85,6 +88,10 @@ final class IndexRewrite {
         return new Result(indexes, replaced, freedBytes, unreadablePacks);
     }
 
+    private boolean changes(Pack pack) {
+        return retention.freeableBytes(pack) > 0 || erasure.changes(pack);
+    }
+
     private boolean hasAdjacentSmallPacks(Index index) {
         return IntStream.range(1, index.packs().size())
                 .anyMatch(i -> isSmall(index.packs().get(i - 1))
@@ -100,7 +107,7 @@ final class IndexRewrite {
         entries += kept.size();
         if (kept.isEmpty()) {
             freedBytes += pack.sizeBytes();
-        } else if (kept.size() < pack.chunks().size() || isSmall(pack)) {
+        } else if (changes(pack) || isSmall(pack)) {
             run.add(pack);
             runBytes += kept.stream().mapToLong(Chunk::storedBytes).sum();
             if (runBytes >= RepositoryWriter.PACK_BYTES) {
@@ -114,13 +121,11 @@ final class IndexRewrite {
     }
 
     private List<Chunk> keptChunks(Pack pack) {
-        return retention.freeableBytes(pack) == 0
-                ? pack.chunks()
-                : pack.chunks().stream().filter(retention::needs).toList();
+        return pack.chunks().stream().filter(retention::needs).toList();
     }
 
     private void closeRun() {
-        if (run.size() == 1 && retention.freeableBytes(run.get(0)) == 0) {
+        if (run.size() == 1 && !changes(run.get(0))) {
             packs.addAll(run);
         } else if (!run.isEmpty()) {
             copyRun();
@@ -137,7 +142,13 @@ final class IndexRewrite {
                 reads.add(PackRead.heapBytes(pack), () -> PackRead.of(snapshot.storage(), pack), read -> {
                     if (new HashSet<>(read.intact()).containsAll(kept)) {
                         freedBytes += retention.freeableBytes(pack);
-                        merger.add(kept, read.stored());
+                        for (Chunk chunk : kept) {
+                            if (erasure.mayChange(chunk) && erasure.changes(pack)) {
+                                merger.encode(chunk, erasure.apply(chunk, snapshot.read(pack, chunk)));
+                            } else {
+                                merger.add(List.of(chunk), read.stored());
+                            }
+                        }
                     } else {
                         // An unreadable pack keeps its entry, so that it can still be recovered from a copy.
                         unreadablePacks++;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.format.ChunkCompression;
 import io.tidemark.backup.format.PackBuilder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -28,6 +30,13 @@ final class PackMerger {
             pack.get(chunk.position(), stored);
             parts.add(new Part(chunk.at(0), ByteBuffer.wrap(stored)));
         }
+    }
+
+    /** Adds a chunk with other batches for the same offsets. */
+    void encode(Chunk chunk, List<ArrivedBatch> batches) {
+        PackBuilder builder = writer.newPackBuilder();
+        builder.add(chunk.timelineId(), batches, ChunkCompression.ZSTD);
+        add(builder.chunks(), ByteBuffer.wrap(builder.finish()));
     }
 
     /** Stores the chunks that were added since the last call, if there are any. */

@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
+import io.tidemark.v1.Retraction;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +54,47 @@ public final class Prune {
         }
     }
 
+    /**
+     * What a repository can confirm of a topic's erasures.
+     *
+     * @param untilMs it has no bytes of those that were made up to this time
+     * @param reason why it cannot confirm the last one; empty if it does
+     */
+    public record Erased(long untilMs, String reason) {}
+
+    /**
+     * A prune's result, and the state of the erasures by topic id.
+     *
+     * @param records the erased records that it has removed
+     */
+    public record Outcome(Result result, Map<UUID, Erased> erased, long records) {}
+
+    /** Records to erase besides those that the repository's own erasures name. */
+    public interface Selector {
+        Selector NONE = new Selector() {};
+
+        /** Erasures that the backup may not have stored yet. */
+        default List<Retraction> erasures(TopicHistory topic) {
+            return List.of();
+        }
+
+        /** Whether to offer a timeline's batches to {@link #offsets}. */
+        default boolean searches(TopicHistory topic, Timeline timeline, boolean isLatest) {
+            return false;
+        }
+
+        default LongPredicate offsets(Timeline timeline, ArrivedBatch batch) {
+            return offset -> false;
+        }
+    }
+
+    /** How many records a prune would erase. Changes nothing. */
+    public static long countErased(Repository repository, Selector selector) {
+        ChunkErasure erasure = new ChunkErasure(repository, selector);
+        repository.packs().forEach(erasure::changes);
+        return erasure.records();
+    }
+
     /** Changes nothing. */
     public static Plan plan(Repository repository, long beforeMs) {
         Retention retention = new Retention(repository, beforeMs);
@@ -72,9 +120,14 @@ public final class Prune {
      * @param merges whether to merge small packs, which stores them twice until the old ones can be deleted
      */
     public static Result run(Repository repository, long beforeMs, Duration grace, boolean merges) {
+        return run(repository, beforeMs, grace, merges, Selector.NONE).result();
+    }
+
+    /** The same, with more records to erase. Erased records get no grace period. */
+    public static Outcome run(Repository repository, long beforeMs, Duration grace, boolean merges, Selector selector) {
         RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.PRUNE, 0);
         try {
-            return run(writer, beforeMs, grace, merges);
+            return run(writer, beforeMs, grace, merges, selector);
         } catch (BackupException e) {
             if (e.kind() == BackupException.Kind.CORRUPT) {
                 // An object may be missing because a later prune deleted it. This commit then reports the takeover.
@@ -84,15 +137,18 @@ public final class Prune {
         }
     }
 
-    private static Result run(RepositoryWriter writer, long beforeMs, Duration grace, boolean merges) {
+    private static Outcome run(
+            RepositoryWriter writer, long beforeMs, Duration grace, boolean merges, Selector selector) {
         writer.seal();
         Repository snapshot = writer.snapshot();
         Retention retention = new Retention(snapshot, beforeMs);
-        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention, merges).run();
+        ChunkErasure erasure = new ChunkErasure(snapshot, selector);
+        IndexRewrite.Result rewritten = new IndexRewrite(snapshot, writer, retention, erasure, merges).run();
+        long graceMs = erasure.isActive() ? Long.MIN_VALUE : grace.toMillis();
         long nowMs = System.currentTimeMillis();
         List<Change.Retired> retired = Stream.concat(
                         snapshot.state().retired().stream(), Stream.of(new Change.Retired(nowMs, rewritten.replaced())))
-                .filter(group -> !group.indexes().isEmpty() && nowMs - group.sinceMs() < grace.toMillis())
+                .filter(group -> !group.indexes().isEmpty() && nowMs - group.sinceMs() < graceMs)
                 .toList();
         writer.commit(
                 state -> retention.toChange(state, snapshot.state().indexes().size(), rewritten.indexes(), retired));
@@ -102,7 +158,7 @@ public final class Prune {
         Result swept = new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
         snapshot.storage().requireInPlace();
-        return new Result(
+        Result result = new Result(
                 swept.plan(),
                 swept.deletedObjects(),
                 swept.deletedBytes(),
@@ -110,5 +166,6 @@ public final class Prune {
                 swept.refusedObjects() + refusedSnapshots,
                 snapshot.storage().store().keepsDeletedVersions() ? swept.deletedBytes() : 0,
                 rewritten.unreadablePacks());
+        return new Outcome(result, erasure.finish(swept, rewritten.unreadablePacks()), erasure.records());
     }
 }

@@ -79,13 +79,12 @@ final class Retention {
                         .isPresent();
     }
 
-    /** The bytes that rewriting a pack would free; 0 if that is under a quarter and not worth the copying. */
+    /** The bytes that rewriting a pack would free. However few they are, they may be all that is left of a deleted value. */
     long freeableBytes(Pack pack) {
-        long unneeded = pack.chunks().stream()
+        return pack.chunks().stream()
                 .filter(chunk -> !needs(chunk))
                 .mapToLong(Chunk::storedBytes)
                 .sum();
-        return unneeded * 4 >= pack.sizeBytes() ? unneeded : 0;
     }
 
     /** The commit, on top of a state that a running backup may have advanced. */

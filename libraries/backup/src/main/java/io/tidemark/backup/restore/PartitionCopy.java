@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.ErasedSpans;
 import io.tidemark.backup.catalog.Fingerprint;
 import io.tidemark.backup.format.ContentHash;
 import io.tidemark.backup.restore.plan.LogRange;
@@ -29,6 +30,7 @@ final class PartitionCopy {
 
     private long logStartOffset;
     private final long approximateEndOffset;
+    private final ErasedSpans erased;
     private final Fingerprint actual = new Fingerprint();
 
     // These two belong to the hash threads until the last step has ended.
@@ -45,7 +47,8 @@ final class PartitionCopy {
     private long discardedFromOffset;
     private long filteredFromOffset = Long.MAX_VALUE;
 
-    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
+    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset, ErasedSpans erased) {
+        this.erased = erased;
         this.partition = partition;
         this.range = range;
         this.logStartOffset = range.startOffset();
@@ -79,7 +82,9 @@ final class PartitionCopy {
     void add(Chunk chunk, List<ArrivedBatch> batches, HashThreads threads) {
         int before = waiting.size();
         List<ByteBuffer> selected = new ArrayList<>();
-        for (ArrivedBatch arrived : batches) {
+        boolean mayHaveErased = erased.mayHave(chunk);
+        for (ArrivedBatch stored : batches) {
+            ArrivedBatch arrived = mayHaveErased ? erased.removeFrom(stored) : stored;
             ByteBuffer batch = range.select(arrived);
             if (RecordBatch.maxTimestampMs(arrived.batch()) > range.maxTimestampMs()) {
                 filteredFromOffset = Math.min(filteredFromOffset, RecordBatch.baseOffset(arrived.batch()));

@@ -3,6 +3,7 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.ErasedSpans;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicIds;
@@ -23,6 +24,7 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
@@ -274,11 +276,13 @@ public final class Restore {
         ByteString id = existing == null ? create(topic) : TopicIds.bytes(existing);
         targetIds.put(topic.sourceId(), id);
         List<PartitionCopy> copies = new ArrayList<>();
+        List<Retraction> hidden = retractions.of(topic);
         for (LogRange range : topic.partitions()) {
             Timeline timeline = backup.catalog().timeline(range.timelineId()).orElseThrow();
             TransferPartition partition =
                     new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
-            copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
+            copies.add(new PartitionCopy(
+                    partition, range, timeline.approximateEndOffset(), new ErasedSpans(timeline, hidden)));
         }
         // A resumed restore does not ask the tier again about what it has adopted.
         retractions.install(List.of(topic), targetIds);

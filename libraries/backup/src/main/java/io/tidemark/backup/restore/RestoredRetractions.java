@@ -152,7 +152,7 @@ final class RestoredRetractions {
         return catalog.lastRestorableMs(topic).orElse(0);
     }
 
-    private List<Retraction> of(TopicPlan topic) {
+    List<Retraction> of(TopicPlan topic) {
         TopicHistory history = catalog.topic(topic.sourceId()).orElseThrow();
         StoredRetractions known = new StoredRetractions(history);
         known.add(live.getOrDefault(topic.sourceId(), List.of()), Long.MAX_VALUE);
@@ -192,9 +192,10 @@ final class RestoredRetractions {
                 name,
                 "Retraction " + row.getId() + " of " + Times.format(row.getTimeMs())
                         + (row.getReason().isEmpty() ? "" : " (" + row.getReason() + ")")
-                        + " also hides its records in "
-                        + name + ". 'tidemark topic reinstate " + row.getId() + " --topic " + name
-                        + "' shows them again.");
+                        + (row.getErased()
+                                ? " is an erasure, so " + name + " does not get its records."
+                                : " also hides its records in " + name + ". 'tidemark topic reinstate " + row.getId()
+                                        + " --topic " + name + "' shows them again."));
     }
 
     /** Below feature level 13, compaction would let a hidden record replace the visible value of its key. */

@@ -296,7 +296,8 @@ public final class ClusterSource implements BackupSource {
                 .toList());
     }
 
-    private static ByteString locationId(String location) {
+    /** How the cluster knows a repository. */
+    public static ByteString locationId(String location) {
         return TopicIds.bytes(UUID.nameUUIDFromBytes(location.getBytes(StandardCharsets.UTF_8)));
     }
 

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.repository;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.ErasedSpans;
+import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.StoredRetractions;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.record.BatchSubset;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.Retraction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+
+/**
+ * Removes erased records from the chunks that a prune keeps. An empty object under {@code erased/} says that no pack has those of an
+ * erasure any more, which saves later prunes the search.
+ */
+final class ChunkErasure {
+    private static final String FINISHED = "erased/";
+
+    private final Repository snapshot;
+    private final Prune.Selector selector;
+    private final Map<Integer, Wanted> byTimeline = new HashMap<>();
+    /** The keys of the erasures whose records the backup has all read, and the topics with others. */
+    private final Set<String> finishing = new HashSet<>();
+
+    private final Set<UUID> unfinished = new HashSet<>();
+    private final Map<UUID, Long> lastErasureMs = new TreeMap<>();
+    private final Map<String, Boolean> changedPacks = new HashMap<>();
+    private boolean hasUnreadable;
+    private long records;
+
+    private record Wanted(Timeline timeline, ErasedSpans spans, boolean isSearched) {}
+
+    ChunkErasure(Repository snapshot, Prune.Selector selector) {
+        this.snapshot = snapshot;
+        this.selector = selector;
+        Catalog catalog = snapshot.storedCatalog();
+        Set<String> finished = new HashSet<>();
+        List<TopicHistory> topics = List.copyOf(catalog.topics());
+        Map<UUID, List<Retraction>> erasures = new HashMap<>();
+        for (TopicHistory topic : topics) {
+            List<Retraction> rows = new ArrayList<>(new StoredRetractions(topic).erasures());
+            rows.addAll(selector.erasures(topic));
+            erasures.put(topic.id(), rows);
+        }
+        if (erasures.values().stream().anyMatch(rows -> !rows.isEmpty())) {
+            snapshot.storage().store().forEach(FINISHED, object -> finished.add(object.key()));
+        }
+        topics.forEach(
+                topic -> add(topic, catalog.timelines(topic), erasures.getOrDefault(topic.id(), List.of()), finished));
+    }
+
+    private void add(TopicHistory topic, List<Timeline> timelines, List<Retraction> rows, Set<String> finished) {
+        List<Retraction> due = new ArrayList<>();
+        Map<Integer, Timeline> latest = new HashMap<>();
+        timelines.forEach(timeline -> latest.put(timeline.partition(), timeline));
+        for (Retraction row : rows) {
+            lastErasureMs.merge(topic.id(), row.getTimeMs(), Math::max);
+            String key = FINISHED + topic.id() + "-" + row.getId();
+            if (finished.contains(key)) {
+                continue;
+            }
+            due.add(row);
+            // A running backup may have read the rest before the erasure, and commit it later.
+            boolean hasAll = row.getSpansList().stream().allMatch(span -> {
+                Timeline timeline = latest.get(span.getPartition());
+                return timeline != null && timeline.endOffset() >= span.getEndOffset();
+            });
+            if (hasAll || !topic.isActive()) {
+                finishing.add(key);
+            } else {
+                unfinished.add(topic.id());
+            }
+        }
+        for (Timeline timeline : timelines) {
+            boolean isSearched = selector.searches(topic, timeline, timeline.equals(latest.get(timeline.partition())));
+            if (isSearched || !due.isEmpty()) {
+                byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), isSearched));
+            }
+        }
+    }
+
+    /** Whether any pack may have erased records, also one that an earlier prune has replaced. */
+    boolean isActive() {
+        return !byTimeline.isEmpty();
+    }
+
+    /** The erased records that {@link #changes} has found, without those that the cluster had deleted by the last prune's cutoff. */
+    long records() {
+        return records;
+    }
+
+    /** Reads the chunks that may have erased records, once. */
+    boolean changes(Pack pack) {
+        List<Chunk> candidates = pack.chunks().stream().filter(this::mayChange).toList();
+        return !candidates.isEmpty() && changedPacks.computeIfAbsent(pack.key(), key -> search(pack, candidates));
+    }
+
+    private boolean search(Pack pack, List<Chunk> candidates) {
+        long[] removed = {0};
+        try {
+            snapshot.read(pack, candidates, (chunk, batches) -> {
+                removed[0] += count(batches) - count(apply(chunk, batches, true));
+                records += count(batches) - count(apply(chunk, batches, false));
+            });
+        } catch (BackupException failed) {
+            if (failed.kind() != BackupException.Kind.CORRUPT) {
+                throw failed;
+            }
+            hasUnreadable = true;
+        }
+        return removed[0] > 0;
+    }
+
+    private static long count(List<ArrivedBatch> batches) {
+        return batches.stream()
+                .mapToLong(each -> RecordBatch.count(each.batch()))
+                .sum();
+    }
+
+    boolean mayChange(Chunk chunk) {
+        Wanted wanted = byTimeline.get(chunk.timelineId());
+        return wanted != null
+                && (wanted.isSearched
+                        || chunk.startOffset() < wanted.timeline.startOffset()
+                        || wanted.spans.mayHave(chunk));
+    }
+
+    /** The chunk's batches without the erased records, and without those that no restore returns. */
+    List<ArrivedBatch> apply(Chunk chunk, List<ArrivedBatch> batches) {
+        return apply(chunk, batches, true);
+    }
+
+    private List<ArrivedBatch> apply(Chunk chunk, List<ArrivedBatch> batches, boolean trims) {
+        Wanted wanted = byTimeline.get(chunk.timelineId());
+        return wanted == null
+                ? batches
+                : batches.stream().map(each -> apply(wanted, each, trims)).toList();
+    }
+
+    private ArrivedBatch apply(Wanted wanted, ArrivedBatch stored, boolean trims) {
+        ArrivedBatch left = wanted.spans.removeFrom(stored);
+        long startOffset = trims ? wanted.timeline.startOffset() : 0;
+        if (!wanted.isSearched && RecordBatch.baseOffset(left.batch()) >= startOffset) {
+            return left;
+        }
+        LongPredicate selected = wanted.isSearched ? selector.offsets(wanted.timeline, left) : offset -> false;
+        return new ArrivedBatch(
+                BatchSubset.without(left.batch(), selected.or(offset -> offset < startOffset)), left.arrivalMs());
+    }
+
+    /** Call it after the sweep. Returns what the repository can confirm, by topic id. */
+    Map<UUID, Prune.Erased> finish(Prune.Result swept, long unreadablePacks) {
+        String obstacle = hasUnreadable || unreadablePacks > 0
+                ? "some packs are unreadable; run 'tidemark backup repair', and prune again"
+                : swept.refusedObjects() > 0
+                        ? "the store has refused to delete replaced objects; prune again once their lock has ended"
+                        : "";
+        if (obstacle.isEmpty()) {
+            finishing.forEach(key -> snapshot.storage().create(key, new byte[0]));
+        }
+        Map<UUID, Prune.Erased> erased = new TreeMap<>();
+        lastErasureMs.forEach((topicId, lastMs) -> {
+            String reason = unfinished.contains(topicId)
+                    ? "the backup has not read up to the erased records; run it, and prune again"
+                    : isActive() && !obstacle.isEmpty()
+                            ? obstacle
+                            : snapshot.storage().store().keepsDeletedVersions()
+                                    ? "the store keeps the replaced objects as versions; dismiss it once they have expired"
+                                    : "";
+            erased.put(topicId, new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason));
+        });
+        return erased;
+    }
+}
