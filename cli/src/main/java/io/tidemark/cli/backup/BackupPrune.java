@@ -18,6 +18,7 @@ import io.tidemark.cli.terminal.TimeArgument;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.repair.ErasurePlan;
 import io.tidemark.text.Durations;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RestoreDrillResult;
@@ -71,7 +72,7 @@ final class BackupPrune implements Callable<Integer> {
     @Option(
             names = "--record",
             description =
-                    "Record the result in the backed-up cluster, for the alert on overdue prunes. Exits with 3 if that fails.")
+                    "Record the result in the backed-up cluster, for the alert on overdue prunes and to confirm erasures. Exits with 3 if that fails.")
     private boolean records;
 
     @Mixin
@@ -113,18 +114,19 @@ final class BackupPrune implements Callable<Integer> {
                 return ExitCode.OK;
             }
             long startMs = MonotonicClock.nowMs();
-            Prune.Result result = Prune.run(opened, beforeMs, gracePeriod, !noMerge);
+            Prune.Outcome outcome = Prune.run(opened, beforeMs, gracePeriod, !noMerge, Prune.Selector.NONE);
+            Prune.Result result = outcome.result();
             print(result, session.terminal());
             boolean complete = result.refusedObjects() == 0
                     && result.unreadablePacks() == 0
                     && (allowsVersions || result.versionedBytes() == 0);
-            boolean recorded = !records || record(opened, complete, MonotonicClock.nowMs() - startMs);
+            boolean recorded = !records || record(opened, outcome, complete, MonotonicClock.nowMs() - startMs);
             return complete && recorded ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 
     /** Returns whether the cluster has stored the result. An older one would drop it silently. */
-    private boolean record(Repository pruned, boolean complete, long durationMs) {
+    private boolean record(Repository pruned, Prune.Outcome outcome, boolean complete, long durationMs) {
         Set<ByteString> held = pruned.catalog().topics().stream()
                 .map(topic -> TopicIds.bytes(topic.id()))
                 .collect(Collectors.toSet());
@@ -145,6 +147,7 @@ final class BackupPrune implements Callable<Integer> {
                 problem = "the cluster has none of the repository's topics; check its address and this user's ACLs";
             } else {
                 admin.recordBackups(statuses);
+                ErasurePlan.confirm(admin, pruned, outcome);
                 return true;
             }
         } catch (TidemarkException e) {

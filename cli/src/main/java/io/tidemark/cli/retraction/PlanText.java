@@ -174,4 +174,11 @@ final class PlanText {
             throw CommandException.failed(refusal.get());
         }
     }
+
+    static void printErasure(Terminal terminal, Selection selection, Findings findings) {
+        terminal.line("Records " + selection.describe() + ":");
+        printPartitions(terminal, findings);
+        printSamples(terminal, findings.samples);
+        printClients(terminal, findings, "erasure");
+    }
 }

@@ -13,6 +13,7 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.repair.ErasureProof;
 import io.tidemark.repair.LaggingCopies;
 import io.tidemark.repair.LogStarts;
 import io.tidemark.repair.Producers;
@@ -78,7 +79,7 @@ public final class TopicRetractions implements Callable<Integer> {
             return new Row(
                     row.getId(),
                     row.getTopic(),
-                    isOver ? "reinstated" : "retracted",
+                    isOver ? "reinstated" : row.getErased() ? "erased" : "retracted",
                     row.getRecordCount(),
                     row.getTimeMs(),
                     row.getAuthor(),
@@ -123,8 +124,9 @@ public final class TopicRetractions implements Callable<Integer> {
                     .thenComparing(Retraction::getId)
                     .thenComparing(Retraction::getTopic));
             LogStarts starts = new LogStarts();
-            List<Retraction> pruned =
-                    prune && !rows.isEmpty() ? starts.prune(admin, retractions, rows, session.terminal()) : List.of();
+            List<Retraction> pruned = prune && !rows.isEmpty()
+                    ? starts.prune(admin, retractions, withoutPending(admin, retractions, rows), session.terminal())
+                    : List.of();
             rows.removeAll(Set.copyOf(pruned));
             Set<ByteString> deleted = admin.listDeletedTopics().stream()
                     .map(TopicListing::getTopicId)
@@ -138,6 +140,17 @@ public final class TopicRetractions implements Callable<Integer> {
             PlanWarnings.print(session.terminal(), lagging);
             return starts.isComplete() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
+    }
+
+    /** A pruned erasure is no longer listed, so it must not be pending anywhere. */
+    private static List<Retraction> withoutPending(Admin admin, RetractionClient retractions, List<Retraction> rows) {
+        if (rows.stream().noneMatch(Retraction::getErased)) {
+            return rows;
+        }
+        ErasureProof proof = new ErasureProof(admin, retractions);
+        return rows.stream()
+                .filter(row -> !row.getErased() || proof.isClean(row))
+                .toList();
     }
 
     private void print(List<Row> rows, List<Row> pruned, List<PlanWarning> lagging) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.topic;
 
+import io.tidemark.cli.retraction.TopicErase;
+import io.tidemark.cli.retraction.TopicErasures;
 import io.tidemark.cli.retraction.TopicReinstate;
 import io.tidemark.cli.retraction.TopicRetract;
 import io.tidemark.cli.retraction.TopicRetractions;
@@ -40,6 +42,8 @@ public final class TopicCommand {
                 .addSubcommand(new TopicTrim(session))
                 .addSubcommand(new TopicRetract(session))
                 .addSubcommand(new TopicRetractions(session))
+                .addSubcommand(new TopicErase(session))
+                .addSubcommand(new TopicErasures(session))
                 .addSubcommand(new TopicReinstate(session))
                 .addSubcommand(new TopicRevert(session));
     }

@@ -148,7 +148,9 @@ public enum FindingCode {
     /** The broker to stop has its site's last in-sync replica of a partition. */
     STOP_LEAVES_ONE_SITE(Severity.ERROR),
     /** A backup or mirror of a topic lacks one of its retractions, so it would show the retracted records. */
-    TOPIC_COPY_LACKS_RETRACTION(Severity.WARNING);
+    TOPIC_COPY_LACKS_RETRACTION(Severity.WARNING),
+    /** A copy of a topic has not confirmed an erasure within two days. */
+    TOPIC_ERASURE_PENDING(Severity.WARNING);
 
     private final Severity severity;
 

@@ -78,7 +78,7 @@ record LogBatch(ByteBuffer bytes, long arrivalMs, boolean isExact, long abortedP
 
     /** Whether a consumer can get records of it at either isolation level. */
     boolean hasRecords() {
-        return isAborted() || RecordBatch.count(bytes) > 0;
+        return isAborted() || (RecordBatch.count(bytes) > 0 && !RecordBatch.isControl(bytes));
     }
 
     long producerId() {
@@ -94,9 +94,9 @@ record LogBatch(ByteBuffer bytes, long arrivalMs, boolean isExact, long abortedP
         return isCommittedTransaction() ? CommitTimes.of(bytes) : arrivalMs;
     }
 
-    /** None if it is aborted. */
+    /** None if it is a marker, or the placeholder of an aborted batch. */
     Iterable<RecordView> records() {
-        return RecordBatch.count(bytes) == 0 ? List.of() : BatchRecords.of(bytes);
+        return RecordBatch.count(bytes) == 0 || RecordBatch.isControl(bytes) ? List.of() : BatchRecords.of(bytes);
     }
 
     /** The offsets of its records in a half-open range. Only a sparse batch is decoded. */

@@ -33,6 +33,10 @@ public final class LogScanner implements AutoCloseable {
     private final TransferClient client;
     private final Consumer<String> progress;
     private long bytes;
+
+    /** Whether walks get the records of aborted batches, instead of the commit times of the others. */
+    boolean readsAborted;
+
     private long progressMs = MonotonicClock.nowMs();
 
     /** A walk, and what to do once it has ended or was given up. */
@@ -57,7 +61,7 @@ public final class LogScanner implements AutoCloseable {
 
     /** Starts a task for each subject, of different partitions. Gives up on a walk that waits for longer than the patience. */
     <T> void run(Collection<T> subjects, Function<T, Task> tasks, long patienceMs) {
-        BatchReader reader = client.reader(ReadLimits.DEFAULT);
+        BatchReader reader = readsAborted ? client.storedReader(ReadLimits.DEFAULT) : client.reader(ReadLimits.DEFAULT);
         Map<TransferPartition, Task> running = new HashMap<>();
         Map<TransferPartition, Long> waitingSinceMs = new HashMap<>();
         long waitMs = patienceMs;

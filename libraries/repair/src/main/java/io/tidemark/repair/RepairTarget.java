@@ -25,7 +25,7 @@ public final class RepairTarget implements AutoCloseable {
     final RetractionClient retractions;
     final LogScanner scanner;
     final Operator operator;
-    private final Supplier<GroupAdmin> groups;
+    final Supplier<GroupAdmin> groups;
     private final ClientConfig config;
 
     /** Takes over the admin client, and closes each client that {@code groups} creates. */

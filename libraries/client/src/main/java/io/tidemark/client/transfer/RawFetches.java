@@ -40,12 +40,23 @@ final class RawFetches {
 
     private final Routes routes;
     private final int requestTimeoutMs;
+    private final boolean isStored;
     private final Map<TransferPartition, Long> missingSinceMs = new ConcurrentHashMap<>();
     private final Map<TransferPartition, Long> misroutedSinceMs = new ConcurrentHashMap<>();
 
     RawFetches(Routes routes, int requestTimeoutMs) {
+        this(routes, requestTimeoutMs, false);
+    }
+
+    /** Fetches that also return markers and aborted records. */
+    RawFetches stored() {
+        return new RawFetches(routes, requestTimeoutMs, true);
+    }
+
+    private RawFetches(Routes routes, int requestTimeoutMs, boolean isStored) {
         this.routes = routes;
         this.requestTimeoutMs = requestTimeoutMs;
+        this.isStored = isStored;
     }
 
     /** A broker to fetch from; its address is null for the partitions without a known leader. */
@@ -71,6 +82,7 @@ final class RawFetches {
         }
         FetchRequest.Builder request = FetchRequest.newBuilder()
                 .setTransfer(true)
+                .setRawBatches(isStored)
                 .setKnowsRetractions(true)
                 .setRetractionFormat(RetractedSpans.FORMAT)
                 .setMaxWaitMs(limits.maxWaitMs())

@@ -34,6 +34,11 @@ public final class TransferClient implements AutoCloseable {
         return new BatchReader(fetches, limits, timeoutMs);
     }
 
+    /** The same for batches as they are stored: with markers and aborted records, and without commit times. */
+    public BatchReader storedReader(ReadLimits limits) {
+        return new BatchReader(fetches.stored(), limits, timeoutMs);
+    }
+
     /**
      * Starts one fetch for each leader of the partitions, without blocking or retrying. Earlier positions have priority within
      * the size limit. Partitions whose leader is not known yet get {@link ReadResult.Status#RETRY} at once.

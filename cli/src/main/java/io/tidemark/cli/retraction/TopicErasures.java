@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.retraction;
+
+import io.tidemark.cli.terminal.ClusterOptions;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ConsentOptions;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Table;
+import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.RetractionClient;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.repair.ErasureProof;
+import io.tidemark.text.Durations;
+import io.tidemark.text.Times;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.wire.ErasedCopies;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code tidemark topic erasures}. */
+@Command(
+        name = "erasures",
+        description =
+                "List erasures, and for each known copy whether their bytes are gone. Exits with code 3 unless every copy is clean"
+                        + " or dismissed.",
+        footer = {"", "Examples:", "  tidemark topic erasures --wait", "  tidemark topic erasures orders -o json"})
+public final class TopicErasures implements Callable<Integer> {
+    private static final long POLL_MS = 500;
+
+    private final Session session;
+
+    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Only those of this topic. Default: all.")
+    private String topic = "";
+
+    @Option(
+            names = "--wait",
+            description = "First wait for the replicas, the tier and standbys. A backup needs a prune.")
+    private boolean waits;
+
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "How long to wait. Default: 1h.")
+    private String timeout = "1h";
+
+    @Option(
+            names = "--dismiss",
+            paramLabel = "COPY",
+            description = "Vouch for a pending copy that cannot confirm, such as a standby that is gone. Needs --yes.")
+    private @Nullable String dismissed;
+
+    @Mixin
+    private ConsentOptions consent = new ConsentOptions();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private OutputOptions output = new OutputOptions();
+
+    private record Result(boolean clean, List<ErasureProof.Erasure> erasures) {}
+
+    /** The command in a session. */
+    public TopicErasures(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        long deadlineMs = MonotonicClock.nowMs() + timeoutMs();
+        ClientConfig config = cluster.clientConfig(Map.of());
+        try (Admin admin = session.clients().admin(config);
+                RetractionClient retractions = new RetractionClient(config)) {
+            if (dismissed != null) {
+                dismiss(admin, new ErasureProof(admin, retractions).dismissals(topic, dismissed));
+            }
+            List<ErasureProof.Erasure> all = new ErasureProof(admin, retractions).erasures(topic);
+            if (all.isEmpty() && !topic.isEmpty()) {
+                // Fails for a mistyped name, which must not pass as clean.
+                var unused = admin.describeTopics(List.of(topic));
+            }
+            while (waits && isAdvancing(all) && MonotonicClock.nowMs() < deadlineMs) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+                all = new ErasureProof(admin, retractions).erasures(topic);
+            }
+            boolean isClean = all.stream().allMatch(ErasureProof.Erasure::clean);
+            print(isClean, all);
+            return isClean ? ExitCode.OK : ExitCode.UNHEALTHY;
+        }
+    }
+
+    private long timeoutMs() {
+        try {
+            return Durations.parseMillis(timeout, 0);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage("--timeout " + e.getMessage());
+        }
+    }
+
+    private void dismiss(Admin admin, List<BackupStatus> reports) {
+        if (reports.isEmpty()) {
+            throw CommandException.failed("no copy " + dismissed + " is pending; 'tidemark topic erasures' lists them");
+        } else if (dismissed != null && dismissed.startsWith("deleted-")) {
+            throw CommandException.failed("a deleted topic cannot be dismissed; purge it");
+        } else if (consent.isGiven(session.terminal(), "count " + dismissed + " as clean, without proof")) {
+            admin.recordBackups(reports);
+        }
+    }
+
+    private static boolean isAdvancing(List<ErasureProof.Erasure> all) {
+        return all.stream()
+                .flatMap(erasure -> erasure.copies().stream())
+                .filter(copy -> copy.state().equals("pending"))
+                .anyMatch(copy ->
+                        copy.name().equals(ErasedCopies.REPLICAS) || copy.name().startsWith(ErasedCopies.STANDBY));
+    }
+
+    private void print(boolean isClean, List<ErasureProof.Erasure> all) {
+        Terminal terminal = session.terminal();
+        if (output.isJson()) {
+            terminal.json(new Result(isClean, all));
+            return;
+        }
+        Table erasures = new Table("ID", "TOPIC", "STATE", "RECORDS", "TIME", "AUTHOR", "REASON");
+        Table copies = new Table("ID", "TOPIC", "COPY", "STATE", "WHY");
+        for (ErasureProof.Erasure each : all) {
+            erasures.row(
+                    each.id(),
+                    each.topic(),
+                    each.clean() ? "clean" : "pending",
+                    each.records(),
+                    Times.format(each.timeMs()),
+                    each.author(),
+                    each.reason());
+            each.copies()
+                    .forEach(copy -> copies.row(each.id(), each.topic(), copy.name(), copy.state(), copy.reason()));
+        }
+        erasures.print(terminal);
+        if (!all.isEmpty()) {
+            terminal.line("");
+            copies.print(terminal);
+        }
+    }
+}

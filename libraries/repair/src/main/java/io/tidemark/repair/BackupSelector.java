@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.repair;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicIds;
+import io.tidemark.backup.repository.Prune;
+import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.Retraction;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/** Applies an erasure's selection to a repository, which may have records that the cluster has deleted. */
+final class BackupSelector implements Prune.Selector {
+    private final Scope scope;
+    private final List<Retraction> rows;
+    private final Set<ByteString> lineage;
+    private final Set<String> names;
+    private final Set<Integer> partitions;
+    private final Map<Integer, Selection> byTimeline = new HashMap<>();
+
+    /**
+     * @param lineage the ids of the topics whose records the chosen ones have
+     * @param partitions only these; empty for all
+     */
+    BackupSelector(Scope scope, List<Retraction> rows, Set<ByteString> lineage, Set<Integer> partitions) {
+        this.scope = scope;
+        this.rows = rows;
+        this.lineage = lineage;
+        this.partitions = partitions;
+        this.names = scope.partitions().stream().map(TransferPartition::topic).collect(Collectors.toSet());
+    }
+
+    @Override
+    public List<Retraction> erasures(TopicHistory topic) {
+        return rows.stream()
+                .filter(row -> row.getTopicId().equals(TopicIds.bytes(topic.id())))
+                .toList();
+    }
+
+    /** In any other log than the present one, an offset can name another record. */
+    @Override
+    public boolean searches(TopicHistory topic, Timeline timeline, boolean isLatest) {
+        ByteString topicId = TopicIds.bytes(topic.id());
+        boolean isChosen = ErasurePlan.namesOffsets(scope.selection())
+                ? isLatest && scope.topicIds().contains(topicId)
+                : lineage.contains(topicId) || RelatedTopics.isFormer(topic.name(), names);
+        if (!isChosen || !(partitions.isEmpty() || partitions.contains(timeline.partition()))) {
+            return false;
+        }
+        byTimeline.put(
+                timeline.id(),
+                scope.selection().in(new TransferPartition(topic.name(), topicId, timeline.partition())));
+        return true;
+    }
+
+    @Override
+    public LongPredicate offsets(Timeline timeline, ArrivedBatch stored) {
+        boolean isExact = RecordBatch.baseOffset(stored.batch()) >= timeline.approximateEndOffset();
+        long[] selected = Objects.requireNonNull(byTimeline.get(timeline.id()))
+                .offsetsIn(new LogBatch(stored.batch(), stored.arrivalMs(), isExact, -1, false));
+        return offset -> Arrays.binarySearch(selected, offset) >= 0;
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.repair;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicOrigin;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the topics that a restore or a failback has left with the records of another. Pure. */
+final class RelatedTopics {
+    private RelatedTopics() {}
+
+    /** Those that share an origin with a chosen topic, at any distance, and those that a chosen topic has replaced. */
+    static List<TopicDescription> of(List<TopicDescription> all, Set<ByteString> chosen) {
+        Set<ByteString> ids = new HashSet<>(chosen);
+        Set<String> names = all.stream()
+                .filter(topic -> chosen.contains(topic.getTopicId()))
+                .map(TopicDescription::getName)
+                .collect(Collectors.toSet());
+        List<TopicDescription> found = new ArrayList<>();
+        for (int before = -1; before < ids.size(); ) {
+            before = ids.size();
+            found.clear();
+            for (TopicDescription topic : all) {
+                if (!Collections.disjoint(ids, lineage(topic)) || isFormer(topic.getName(), names)) {
+                    ids.addAll(lineage(topic));
+                    found.add(topic);
+                }
+            }
+        }
+        found.removeIf(topic -> chosen.contains(topic.getTopicId()));
+        return found;
+    }
+
+    /** Whether the name is one of these, or that of a copy which one of them has replaced. */
+    static boolean isFormer(String name, Set<String> names) {
+        return names.contains(name.replaceFirst("\\.(replaced-[A-Za-z0-9-]+|diverged\\.\\d+)$", ""));
+    }
+
+    static Set<ByteString> lineage(TopicDescription topic) {
+        return Stream.concat(
+                        Stream.of(topic.getTopicId()),
+                        topic.getStatus().getOriginsList().stream().map(TopicOrigin::getTopicId))
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toSet());
+    }
+}
