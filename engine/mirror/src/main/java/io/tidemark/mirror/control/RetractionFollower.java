@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.TopicImage;
@@ -35,6 +34,9 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
     /** A read here returns only the bounds of the log. */
     private static final long BEYOND_ANY_LOG = Long.MAX_VALUE / 2;
 
+    /** The topics in one request. */
+    private static final int LISTED_MAX = 5_000;
+
     /** The source's rows without their spans, which takes one request unless there are thousands. */
     List<Retraction> list() {
         return list(ListRetractionsRequest.newBuilder().setWithoutSpans(true));
@@ -58,7 +60,7 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
 
     /** Updates mirror topics, lets those that have waited for that be copied, and returns the remaining differences. */
     List<MirrorProblem> follow(MirrorLink link, List<TopicImage> copies, List<Retraction> listed) {
-        Map<UUID, MirrorProblem> refused = merge(link, copies, listed);
+        Map<UUID, MirrorProblem> refused = merge(link, copies, listed, false);
         List<TopicAlteration> released = copies.stream()
                 .filter(copy -> copy.status().getAwaitsRetractions()
                         && !refused.containsKey(copy.topicId())
@@ -78,6 +80,31 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
                     .ifPresent(problems::add);
         }
         return problems;
+    }
+
+    /**
+     * Updates the copies that no longer follow their source topic's log start, because it is deleted or they are promoted. They can have
+     * records whose rows a prune or a purge has retired there. Returns the problems of those whose rows this cluster refuses.
+     */
+    List<MirrorProblem> followRetired(MirrorLink link, List<TopicImage> copies) {
+        return copies.isEmpty()
+                ? List.of()
+                : List.copyOf(
+                        merge(link, copies, listRetired(copies, true), true).values());
+    }
+
+    /** With those in force, and without the rows that this cluster has pruned. */
+    private List<Retraction> listRetired(List<TopicImage> copies, boolean withoutSpans) {
+        List<Retraction> rows = new ArrayList<>();
+        for (List<TopicImage> chunk : Tasks.chunks(copies, LISTED_MAX)) {
+            rows.addAll(list(request(chunk).setWithRetired(true).setWithoutSpans(withoutSpans)));
+        }
+        return RetractionSync.withoutPruned(target.image(), copies, rows);
+    }
+
+    private static ListRetractionsRequest.Builder request(List<TopicImage> copies) {
+        return ListRetractionsRequest.newBuilder()
+                .addAllTopicIds(copies.stream().map(RetractionSync::sourceId).toList());
     }
 
     private long startOffset(TopicImage copy, int partition) {
@@ -100,8 +127,9 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
     List<Retraction> recover(MirrorLink link) {
         List<Retraction> listed = list();
         List<TopicImage> promoted = Links.topicsOf(target.image(), link);
-        String obstacle = SwitchoverCheck.ofProblems(
-                List.copyOf(merge(link, promoted, listed).values()));
+        List<MirrorProblem> refused =
+                new ArrayList<>(merge(link, promoted, listed, false).values());
+        String obstacle = SwitchoverCheck.ofProblems(refused.isEmpty() ? followRetired(link, promoted) : refused);
         Links.require(obstacle.isEmpty(), obstacle);
         return listed;
     }
@@ -113,13 +141,13 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
     }
 
     /** Returns the problems of the topics whose rows this cluster refuses. */
-    private Map<UUID, MirrorProblem> merge(MirrorLink link, List<TopicImage> copies, List<Retraction> listed) {
+    private Map<UUID, MirrorProblem> merge(
+            MirrorLink link, List<TopicImage> copies, List<Retraction> listed, boolean withRetired) {
         Map<UUID, MirrorProblem> refused = new TreeMap<>();
         RetractionSync compared = new RetractionSync(target.image(), listed);
         for (List<TopicImage> behind :
                 Tasks.chunks(copies.stream().filter(compared::isBehind).toList(), TopicFollower.CHUNK)) {
-            List<ByteString> ids = behind.stream().map(RetractionSync::sourceId).toList();
-            List<Retraction> rows = list(ListRetractionsRequest.newBuilder().addAllTopicIds(ids));
+            List<Retraction> rows = withRetired ? listRetired(behind, false) : list(request(behind));
             String cause =
                     "the source's nodes list different ones, or its log has diverged from this copy; the mirror tries again";
             for (List<Retraction> chunk : new RetractionSync(target.image(), rows).changes(behind, this::endOffset)) {

@@ -114,8 +114,14 @@ final class TopicFollower {
         addMissing(link, sync, retractions.retracted(listed), report);
         sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
         adoptForks(link, sync);
-        List<MirrorProblem> differences = retractions.follow(
-                link, sync.followed().stream().map(TopicSync.Pair::local).toList(), listed);
+        List<TopicImage> followed =
+                sync.followed().stream().map(TopicSync.Pair::local).toList();
+        List<MirrorProblem> differences = new ArrayList<>(retractions.follow(link, followed, listed));
+        differences.addAll(retractions.followRetired(
+                link,
+                losses(sync).stream()
+                        .flatMap(loss -> Stream.ofNullable(target.image().topic(loss.getSubject())))
+                        .toList()));
         report.addAllProblems(differences);
         return new TopicSync(
                 sync.missing(),

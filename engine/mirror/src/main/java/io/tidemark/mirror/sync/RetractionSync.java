@@ -47,6 +47,19 @@ public final class RetractionSync {
         return copy.status().getOrigins(0).getTopicId();
     }
 
+    /** Leaves out the rows that a copy has pruned. It would otherwise take them again for as long as the source lists them. */
+    public static List<Retraction> withoutPruned(ClusterImage image, List<TopicImage> copies, List<Retraction> listed) {
+        Map<ByteString, TopicImage> bySource = new HashMap<>();
+        copies.forEach(copy -> bySource.put(sourceId(copy), copy));
+        return listed.stream()
+                .filter(row -> {
+                    TopicImage copy = bySource.get(row.getTopicId());
+                    return copy != null
+                            && !image.rows(Retractions.RETIRED).containsKey(copy.topicId() + "/" + row.getId());
+                })
+                .toList();
+    }
+
     /** Whether the source has a row that this cluster can store, and needs. */
     public boolean isBehind(TopicImage copy) {
         return theirs(copy).stream().anyMatch(row -> supersedes(row, own(copy, row)));

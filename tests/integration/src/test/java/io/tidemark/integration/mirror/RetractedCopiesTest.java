@@ -26,6 +26,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("ci")
 class RetractedCopiesTest {
@@ -65,6 +67,35 @@ class RetractedCopiesTest {
             west.admin.deleteRecords(Map.of(new TopicPartition(NAME, 0), 2L));
             eventually(() -> assertThat(east.mirrors.describe(NAME).getReport().getProblemsList())
                     .isEmpty());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "purged", "recreated", "failed over"})
+    void aStandbyGetsTheRetractionOfATopicThatWasDeletedDuringAPause(String fate) {
+        try (LinkSite east = new LinkSite(1);
+                LinkSite west = new LinkSite(1)) {
+            east.admin.createTopic(NAME, 1, 0, Map.of("fork.offset.gap", "0"));
+            east.write(NAME, "good", "bad");
+            west.mirrors.create(east.spec(NAME).build());
+            west.awaitRecords(NAME, "good", "bad");
+            west.pause(NAME);
+            retract(east, "late", 1, 2);
+            east.admin.deleteTopic(NAME);
+            if (!fate.equals("deleted")) {
+                east.admin.listDeletedTopics().forEach(east.admin::purgeTopic);
+            }
+            if (fate.equals("recreated")) {
+                east.create(NAME, "another", "topic");
+            }
+
+            if (fate.equals("failed over")) {
+                west.mirrors.failover(NAME);
+            } else {
+                west.mirrors.resume(NAME);
+            }
+
+            eventually(() -> assertThat(read(west, NAME, 2)).containsExactly("good"));
         }
     }
 
