@@ -136,7 +136,7 @@ final class BackupCheckup {
                     topic,
                     "has a backup that lacks the retraction of " + Instant.ofEpochMilli(status.getRetractedMs())
                             + ", so a restore can show the retracted records",
-                    "run 'tidemark backup run' for each repository, with a tool newer than release 0.4.0"));
+                    "run 'tidemark backup run' for each repository, with the tool of this release"));
         }
         CopyReports.showingMirror(status, backups.getWallTimeMs())
                 .filter(unused -> status.getRetractedMs() > 0)

@@ -283,6 +283,7 @@ final class BackupLoop implements AutoCloseable {
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             capture.onDescribed(source::description, found, afterMs);
             capture.onRetractions(retractions, source::description, beforeMs);
+            report.onRetractions(retractions);
             missed = found;
             listingProblem = null;
             isListingDenied = false;

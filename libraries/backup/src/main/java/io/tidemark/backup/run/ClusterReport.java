@@ -3,10 +3,12 @@ package io.tidemark.backup.run;
 
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.v1.Retraction;
 import io.tidemark.warning.WarningCode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +33,9 @@ final class ClusterReport {
     private final String resolved;
 
     private final Set<UUID> recordedAsResolved;
+
+    /** The time of each topic's latest retraction. */
+    private final Map<UUID, Long> retractedMs = new HashMap<>();
 
     private long nextMs = Long.MIN_VALUE;
 
@@ -84,10 +89,23 @@ final class ClusterReport {
         }
     }
 
-    /** Each report is a metadata write, so it is sent only occasionally or when a topic first becomes restorable. Returns whether it was. */
+    /** Takes the rows that the next commit stores. */
+    void onRetractions(List<Retraction> rows) {
+        retractedMs.clear();
+        rows.forEach(row -> retractedMs.merge(TopicIds.of(row.getTopicId()), row.getTimeMs(), Math::max));
+    }
+
+    /**
+     * Each report is a metadata write, so it is sent only occasionally, when a topic first becomes restorable, or to end the cluster's
+     * warning that the backup lacks a retraction. Returns whether it was.
+     */
     boolean update(Catalog catalog, boolean last) {
         Map<UUID, Long> held = restorable(catalog);
-        boolean isNew = held.keySet().stream().anyMatch(id -> recorded.getOrDefault(id, 0L) == 0);
+        boolean isNew = held.entrySet().stream().anyMatch(topic -> {
+            long recordedMs = recorded.getOrDefault(topic.getKey(), 0L);
+            long awaitedMs = retractedMs.getOrDefault(topic.getKey(), 0L);
+            return recordedMs == 0 || (recordedMs < awaitedMs && awaitedMs <= topic.getValue());
+        });
         if (last || isNew || MonotonicClock.nowMs() >= nextMs) {
             nextMs = MonotonicClock.nowMs() + EVERY_MS;
             return send(held);

@@ -15,6 +15,8 @@ import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.HistoryPosition;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
@@ -39,6 +41,7 @@ public final class ModelSource implements BackupSource {
     private final Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
     private final Map<UUID, List<ModelLog>> logs = new HashMap<>();
     private final Map<String, Map<UUID, Long>> reports = new HashMap<>();
+    private final List<Retraction> retractions = new ArrayList<>();
     private final Map<UUID, TopicStatus> statuses = new HashMap<>();
     private long recordedFromMs = Long.MAX_VALUE;
     private long nowMs = 1_700_000_000_000L;
@@ -171,6 +174,23 @@ public final class ModelSource implements BackupSource {
         try (Backup backup = Backup.create(this, store, options)) {
             return backup.runOnce();
         }
+    }
+
+    /** Hides the first record of every topic. */
+    public void retract() {
+        topics().keySet()
+                .forEach(topicId -> retractions.add(Retraction.newBuilder()
+                        .setId("first")
+                        .setTopicId(TopicIds.bytes(topicId))
+                        .setVersion(1)
+                        .setTimeMs(nowMs())
+                        .addSpans(RetractedSpan.newBuilder().setEndOffset(1))
+                        .build()));
+    }
+
+    @Override
+    public List<Retraction> retractions() {
+        return List.copyOf(retractions);
     }
 
     @Override
