@@ -11,6 +11,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
+import io.tidemark.client.admin.GroupStarts;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupMember;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ final class GroupDescribe implements Callable<Integer> {
             ShareActivity shares = GroupText.isShare(group.getProtocol())
                     ? ShareActivity.read(admin, groupId, session.terminal())
                     : null;
-            Map<TopicPartition, GroupLag> unstarted = shares == null ? withoutCommit(admin, group, lags) : Map.of();
+            Map<TopicPartition, GroupLag> unstarted = shares == null ? withoutCommit(admin, group) : Map.of();
             if (output.isJson()) {
                 session.terminal().json(json(group, lags, unstarted, shares));
             } else {
@@ -67,17 +68,9 @@ final class GroupDescribe implements Callable<Integer> {
     }
 
     /** The lag from the log start of the assigned partitions that have no commit. Their reader may have begun later. */
-    private Map<TopicPartition, GroupLag> withoutCommit(
-            GroupAdmin admin, DescribeGroupResponse group, Map<TopicPartition, GroupLag> committed) {
-        DescribeGroupResponse.Builder starts = DescribeGroupResponse.newBuilder();
-        group.getMembersList().stream()
-                .flatMap(member -> member.getAssignmentList().stream())
-                .flatMap(topic ->
-                        topic.getPartitionsList().stream().map(number -> new TopicPartition(topic.getTopic(), number)))
-                .filter(partition -> !committed.containsKey(partition))
-                .sorted()
-                .forEach(partition ->
-                        starts.addOffsetsBuilder().setTopic(partition.topic()).setPartition(partition.partition()));
+    private Map<TopicPartition, GroupLag> withoutCommit(GroupAdmin admin, DescribeGroupResponse group) {
+        DescribeGroupResponse.Builder starts =
+                DescribeGroupResponse.newBuilder().addAllOffsets(GroupStarts.withoutCommit(group));
         try {
             return starts.getOffsetsCount() == 0 ? Map.of() : admin.lag(starts.build());
         } catch (TidemarkException e) {

@@ -5,10 +5,11 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
+import io.tidemark.client.admin.GroupStarts;
+import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,19 +47,11 @@ record TotalLag(@Nullable Long records, boolean isComplete) {
 
     /** A partition that is assigned but has no commit has a known lag only if it holds no records. */
     private static TotalLag of(GroupAdmin admin, DescribeGroupResponse group) {
-        Set<TopicPartition> uncommitted = new HashSet<>();
-        group.getMembersList().stream()
-                .flatMap(member -> member.getAssignmentList().stream())
-                .filter(topic -> !topic.getTopic().isEmpty())
-                .forEach(topic -> topic.getPartitionsList()
-                        .forEach(partition -> uncommitted.add(new TopicPartition(topic.getTopic(), partition))));
-        group.getOffsetsList().stream()
-                .filter(offset -> !offset.getTopic().isEmpty())
-                .forEach(offset -> uncommitted.remove(new TopicPartition(offset.getTopic(), offset.getPartition())));
-        DescribeGroupResponse.Builder fromStart = group.toBuilder();
-        uncommitted.forEach(
-                each -> fromStart.addOffsetsBuilder().setTopic(each.topic()).setPartition(each.partition()));
-
+        List<CommittedOffset> starts = GroupStarts.withoutCommit(group);
+        Set<TopicPartition> uncommitted = starts.stream()
+                .map(start -> new TopicPartition(start.getTopic(), start.getPartition()))
+                .collect(Collectors.toSet());
+        DescribeGroupResponse.Builder fromStart = group.toBuilder().addAllOffsets(starts);
         long records = 0;
         boolean isComplete =
                 !group.getHidesTopics() && (fromStart.getOffsetsCount() > 0 || group.getMembersCount() == 0);

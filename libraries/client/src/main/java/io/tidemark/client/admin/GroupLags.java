@@ -57,7 +57,12 @@ final class GroupLags {
             ((IsolationSwitch) consumer).readUncommitted();
             search.advance(consumer);
         }
-        RetractedOffsets.Index retracted = RetractionClient.hiddenAt(config, search.committed.values());
+        RetractedOffsets.Index retracted = RetractionClient.hiddenAt(
+                config,
+                search.committed.entrySet().stream()
+                        .filter(each -> !search.emptyUntil.containsKey(each.getKey()))
+                        .map(Map.Entry::getValue)
+                        .toList());
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
         search.committed.forEach((partition, offset) -> lags.put(
                 partition, search.lag(partition, offset, retracted.of(offset.getTopicId(), offset.getPartition()))));

@@ -55,7 +55,7 @@ public final class RetractionClient implements AutoCloseable {
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
     }
 
-    /** What retractions hide in the partitions of a group's offsets. It asks the cluster only if one of their topics has any. */
+    /** What retractions hide in the partitions of a group's offsets. It asks the cluster only if one of their topics may have any. */
     public static RetractedOffsets.Index hiddenAt(ClientConfig config, Collection<CommittedOffset> offsets) {
         Set<ByteString> topicIds = offsets.stream()
                 .filter(CommittedOffset::getHasRetractions)
@@ -66,6 +66,11 @@ public final class RetractionClient implements AutoCloseable {
         }
         try (RetractionClient client = new RetractionClient(config)) {
             return new RetractedOffsets.Index(client.list(topicIds));
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL) {
+                throw e;
+            }
+            return new RetractedOffsets.Index(List.of());
         }
     }
 

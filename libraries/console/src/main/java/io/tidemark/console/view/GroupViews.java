@@ -5,6 +5,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
+import io.tidemark.client.admin.GroupStarts;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.ClusterSource;
@@ -270,7 +271,7 @@ final class GroupViews {
         return new Ends(
                 written,
                 stable,
-                source.retracted(groups.stream().flatMap(GroupViews::committed).toList()));
+                source.retracted(groups.stream().flatMap(GroupViews::positions).toList()));
     }
 
     /** A member can be held back before its first commit, so assigned partitions count too. */
@@ -282,16 +283,8 @@ final class GroupViews {
 
     /** Where each lag starts: at the commit, or without one at the log start. A share group's members commit nothing. */
     private static Stream<CommittedOffset> positions(DescribeGroupResponse group) {
-        Map<TopicPartition, CommittedOffset> positions = new TreeMap<>();
-        committed(group).forEach(offset -> positions.put(partitionOf(offset), offset));
-        if (!InFlight.isShare(group)) {
-            partitionsOf(group)
-                    .forEach(each -> positions.computeIfAbsent(each, partition -> CommittedOffset.newBuilder()
-                            .setTopic(partition.topic())
-                            .setPartition(partition.partition())
-                            .build()));
-        }
-        return positions.values().stream();
+        return Stream.concat(
+                committed(group), InFlight.isShare(group) ? Stream.empty() : GroupStarts.withoutCommit(group).stream());
     }
 
     private static Map<TopicPartition, Standing> standings(
