@@ -1,42 +1,96 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.repair;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.Catalog;
-import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Gap;
-import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.client.transfer.TransferPartition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A partition's copy in a backup repository, as it stood before the bad writes. */
 final class BackedUpLog {
-    private final Repository repository;
+    private final Source source;
     private final Timeline timeline;
     private final long timeMs;
 
-    private BackedUpLog(Repository repository, Timeline timeline, long timeMs) {
-        this.repository = repository;
-        this.timeline = timeline;
-        this.timeMs = timeMs;
+    /** The copies of some topics. They share one pass over the repository's indexes. */
+    static final class Source implements AutoCloseable {
+        private final Repository repository;
+        private final Set<UUID> topicIds;
+        private Map<List<Object>, List<Timeline>> byPartition = Map.of();
+        private @Nullable Catalog catalog;
+        private long catalogMs;
+        private @Nullable SortedChunks chunks;
+
+        Source(Repository repository, Set<ByteString> topicIds) {
+            this.repository = repository;
+            this.topicIds = topicIds.stream().map(TopicIds::of).collect(Collectors.toSet());
+        }
+
+        /** Empty unless a copy had begun by that time. */
+        Optional<BackedUpLog> at(TransferPartition partition, long timeMs) {
+            return catalogAround(timeMs)
+                    .topic(TopicIds.of(partition.topicId()))
+                    .filter(topic -> topic.prunedBeforeMs() <= timeMs)
+                    .flatMap(topic -> best(
+                            byPartition.getOrDefault(List.of(topic.id(), partition.partition()), List.of()), timeMs))
+                    .map(timeline -> new BackedUpLog(this, timeline, timeMs));
+        }
+
+        /** The time of the last commit. */
+        long listedMs() {
+            return repository.state().listedMs();
+        }
+
+        private Catalog catalogAround(long timeMs) {
+            Catalog around = catalog != null && timeMs == catalogMs ? catalog : repository.catalogAround(timeMs);
+            if (!around.equals(catalog)) {
+                byPartition = topicIds.stream()
+                        .flatMap(id -> around.topic(id).stream())
+                        .flatMap(topic -> around.timelines(topic).stream())
+                        .collect(Collectors.groupingBy(each -> List.<Object>of(each.topicId(), each.partition())));
+            }
+            catalog = around;
+            catalogMs = timeMs;
+            return around;
+        }
+
+        /** Every catalog has the same timelines. */
+        private SortedChunks chunks() {
+            if (chunks == null) {
+                chunks = new SortedChunks(
+                        repository.packs(),
+                        byPartition.values().stream()
+                                .flatMap(List::stream)
+                                .map(Timeline::id)
+                                .collect(Collectors.toSet()));
+            }
+            return chunks;
+        }
+
+        @Override
+        public void close() {
+            if (chunks != null) {
+                chunks.close();
+            }
+        }
     }
 
-    /** Empty unless a copy had begun by that time. */
-    static Optional<BackedUpLog> at(Repository repository, TransferPartition partition, long timeMs) {
-        Catalog catalog = repository.catalogAround(timeMs);
-        return catalog.topic(TopicIds.of(partition.topicId()))
-                .filter(topic -> topic.prunedBeforeMs() <= timeMs)
-                .flatMap(topic -> best(
-                        catalog.timelines(topic).stream()
-                                .filter(timeline -> timeline.partition() == partition.partition())
-                                .toList(),
-                        timeMs))
-                .map(timeline -> new BackedUpLog(repository, timeline, timeMs));
+    private BackedUpLog(Source source, Timeline timeline, long timeMs) {
+        this.source = source;
+        this.timeline = timeline;
+        this.timeMs = timeMs;
     }
 
     /**
@@ -72,6 +126,10 @@ final class BackedUpLog {
                         .noneMatch(times -> times.lastMs() >= older.completeUntilMs());
     }
 
+    boolean isSameCopy(BackedUpLog other) {
+        return timeline.id() == other.timeline.id();
+    }
+
     long trustedEndOffset(long logStartOffset) {
         return trustedEndOffset(timeline, timeMs, logStartOffset);
     }
@@ -89,17 +147,13 @@ final class BackedUpLog {
 
     /** Visits the chunks that reach into a range's offsets, one in memory at a time, while the visitor returns true. */
     void read(LogWalk.Range range, Predicate<LogBatch> visitor) {
-        for (Pack pack : repository.packs()) {
-            for (Chunk chunk : pack.chunks()) {
-                if (chunk.timelineId() == timeline.id()
-                        && chunk.endOffset() > Math.max(range.startOffset(), timeline.startOffset())
-                        && chunk.startOffset() < range.endOffset()
-                        && !repository.read(pack, chunk).stream()
-                                .allMatch(stored -> visitor.test(
-                                        new LogBatch(stored.batch(), stored.arrivalMs(), true, -1, false)))) {
-                    return;
-                }
-            }
-        }
+        source.chunks()
+                .forEach(
+                        timeline.id(),
+                        (pack, chunk) -> chunk.endOffset() <= Math.max(range.startOffset(), timeline.startOffset())
+                                || chunk.startOffset() >= range.endOffset()
+                                || source.repository.read(pack, chunk).stream()
+                                        .allMatch(stored -> visitor.test(
+                                                new LogBatch(stored.batch(), stored.arrivalMs(), true, -1, false))));
     }
 }

@@ -224,6 +224,10 @@ final class KeyHistory {
                     key.firstBadOffset < 0 ? Math.max(key.intactFromOffset, expiryEndOffset) : key.intactFromOffset;
             key.isUnknown &= neededOffset > backupEndOffset;
         }
+    }
+
+    /** Step 6: the backup has every selected tombstone below this offset. */
+    void trustTombstones(long backupEndOffset) {
         expiryEndOffset = expiryEndOffset > backupEndOffset ? expiryEndOffset : 0;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.repair;
 
-import io.tidemark.backup.repository.Repository;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.Retraction;
 import java.util.List;
@@ -20,6 +19,10 @@ final class KeySearch {
     private final Selection selection;
     private final HiddenRecords hidden;
     private final @Nullable BackedUpLog backup;
+
+    /** The same copy, if it reaches back to the selection's start. Nothing shows the content of a tombstone that expired before it. */
+    private final @Nullable BackedUpLog sinceSelection;
+
     private long compactingEndOffset;
 
     /** A read that followed the last one of the records. */
@@ -37,17 +40,41 @@ final class KeySearch {
             TransferPartition partition,
             Selection selection,
             List<Retraction> existing,
-            @Nullable Repository repository) {
+            BackedUpLog.@Nullable Source copies) {
         this.log = log;
         this.partition = partition;
         this.selection = selection.in(partition);
         this.hidden = new HiddenRecords(existing, partition);
-        this.backup = repository == null
-                ? null
-                : BackedUpLog.at(repository, partition, lastGoodMs()).orElse(null);
+        long goodMs = copies == null ? 0 : lastGoodMs();
+        BackedUpLog earliest =
+                copies == null ? null : copies.at(partition, goodMs).orElse(null);
+        this.backup = copies != null && selection.content().readsRecords() ? beforeContent(copies, goodMs) : earliest;
+        this.sinceSelection = earliest != null && backup != null && earliest.isSameCopy(backup) ? earliest : null;
     }
 
-    /** A time before the first selected record. */
+    /** The copy as it stood before the first record with the content, which compaction may have left only in that copy. */
+    private @Nullable BackedUpLog beforeContent(BackedUpLog.Source copies, long earliestMs) {
+        AtomicLong timeMs = new AtomicLong(Math.max(earliestMs, copies.listedMs()));
+        Predicate<LogBatch> untilSelected = batch -> {
+            boolean isSelected = selection.offsetsIn(batch).length > 0;
+            if (isSelected) {
+                timeMs.set(Math.max(earliestMs, Math.min(timeMs.get(), batch.isExact() ? batch.arrivalMs() - 1 : 0)));
+            }
+            return !isSelected;
+        };
+        walk(LogWalk.Range.ofOffsets(selection.startOffset(), LogWalk.CURRENT_END), untilSelected);
+        for (long triedMs = timeMs.get(); ; triedMs = timeMs.get()) {
+            BackedUpLog copy = copies.at(partition, triedMs).orElse(null);
+            if (copy != null) {
+                copy.read(LogWalk.Range.ofOffsets(selection.startOffset(), Long.MAX_VALUE), untilSelected);
+            }
+            if (timeMs.get() == triedMs) {
+                return copy;
+            }
+        }
+    }
+
+    /** A time before the selection's times and offsets. */
     private long lastGoodMs() {
         if (selection.isByTime() || selection.startOffset() == 0) {
             return Math.max(0, selection.fromMs() - 1);
@@ -99,6 +126,7 @@ final class KeySearch {
                         false, 0, history.neededEndOffset(), batch -> history.findLostValues(batch, logStartOffset));
             }
             history.trust(backup.trustedEndOffset(logStartOffset));
+            history.trustTombstones(sinceSelection == null ? 0 : sinceSelection.trustedEndOffset(logStartOffset));
         }
         if (!history.isFull()) {
             action.accept(history);

@@ -42,6 +42,7 @@ public final class RevertPlan implements AutoCloseable {
     private final Map<TopicPartition, Long> searchedEnds = new HashMap<>();
     private final SelectedSpans repetitions = new SelectedSpans();
     private @Nullable PlannedWrites writes;
+    private BackedUpLog.@Nullable Source copies;
 
     /** What happens to a key whose earlier value compaction may have removed. The names are the command's. */
     public enum Lost {
@@ -79,14 +80,15 @@ public final class RevertPlan implements AutoCloseable {
     void search(List<TopicDescription> compacted, Function<TransferPartition, List<Retraction>> existing) {
         if (options.backup() != null) {
             options.backup().requireCluster(target.admin.describeCluster().getClusterId());
+            copies = new BackedUpLog.Source(options.backup(), scope.topicIds());
         }
         Map<ByteString, List<TransferPartition>> chosen =
                 scope.partitions().stream().collect(Collectors.groupingBy(TransferPartition::topicId));
         for (TopicDescription topic : compacted) {
             SharedKeys shared = new SharedKeys(this::read, LogScanner.partitionsOf(topic), problems.shared::add);
             for (TransferPartition partition : chosen.getOrDefault(topic.getTopicId(), List.of())) {
-                KeySearch search = new KeySearch(
-                        this::read, partition, scope.selection(), existing.apply(partition), options.backup());
+                KeySearch search =
+                        new KeySearch(this::read, partition, scope.selection(), existing.apply(partition), copies);
                 plan.put(partition, count(partition, search, shared));
             }
             shared.flush();
@@ -177,7 +179,11 @@ public final class RevertPlan implements AutoCloseable {
     private Optional<String> lostValues() {
         return options.lost() != Lost.refuse || problems.losses().isEmpty()
                 ? Optional.empty()
-                : Optional.of(Scope.sentences(problems.losses()) + ". Nothing was changed; pass "
+                : Optional.of(Scope.sentences(problems.losses()) + ". Nothing was changed; "
+                        + (problems.lackingKeys.isEmpty() || scope.selection().isByTime()
+                                ? ""
+                                : "add the period of the bad writes with --from and --to, or ")
+                        + "pass "
                         + (options.backup() == null ? "--repo with a backup" : "a --repo that has read more of the log")
                         + " from before the bad writes, or --lost-values skip or delete");
     }
@@ -238,9 +244,12 @@ public final class RevertPlan implements AutoCloseable {
         return values;
     }
 
-    /** Deletes the temporary file of the values. */
+    /** Deletes the temporary files. */
     @Override
     public void close() {
+        if (copies != null) {
+            copies.close();
+        }
         if (writes != null) {
             writes.close();
         }

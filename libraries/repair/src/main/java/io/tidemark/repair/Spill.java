@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Entries in a temporary file, which are written first and then read any number of times. The file has no name once it is open. */
 final class Spill implements AutoCloseable {
     private static final int BUFFER_BYTES = 32 << 10;
+    private static final int SMALL_BYTES = 512;
 
     private final FileChannel file;
     private final DataOutputStream out;
@@ -71,6 +72,27 @@ final class Spill implements AutoCloseable {
             while (left > 0 && entry.read(in)) {
                 left--;
             }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Where the next entry begins. */
+    long position() {
+        flush();
+        try {
+            return file.size();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Reads one small entry, and returns the reader's result. */
+    boolean readAt(long position, Reader entry) {
+        flush();
+        try {
+            return entry.read(new DataInputStream(
+                    new BufferedInputStream(Channels.newInputStream(file.position(position)), SMALL_BYTES)));
         } catch (IOException e) {
             throw failed(e);
         }

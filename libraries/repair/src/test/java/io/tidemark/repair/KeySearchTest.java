@@ -277,6 +277,8 @@ class KeySearchTest {
         history.judge(0, log.compactingEndOffset, 0);
         backup.forEach(batch -> history.findLostValues(batch, 0));
         history.trust(backup.isEmpty() ? 0 : backup.get(backup.size() - 1).endOffset());
+        history.trustTombstones(
+                backup.isEmpty() ? 0 : backup.get(backup.size() - 1).endOffset());
         return history;
     }
 
