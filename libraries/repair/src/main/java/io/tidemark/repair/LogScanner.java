@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -29,6 +30,12 @@ public final class LogScanner implements AutoCloseable {
     private static final int WALKS_MAX = 32;
     private static final Duration POLL = Duration.ofMillis(200);
     private static final long PROGRESS_MS = 500;
+
+    /** A walk that begins at the end of its log must not wait there, because those of all partitions add up. */
+    private static final ReadLimits AT_ONCE =
+            new ReadLimits(0, ReadLimits.DEFAULT.maxBytes(), ReadLimits.DEFAULT.partitionMaxBytes());
+
+    private static final long PAUSE_NS = 20_000_000;
 
     private final TransferClient client;
     private final Consumer<String> progress;
@@ -57,7 +64,7 @@ public final class LogScanner implements AutoCloseable {
 
     /** Starts a task for each subject, of different partitions. Gives up on a walk that waits for longer than the patience. */
     <T> void run(Collection<T> subjects, Function<T, Task> tasks, long patienceMs) {
-        BatchReader reader = client.reader(ReadLimits.DEFAULT);
+        BatchReader reader = client.reader(AT_ONCE);
         Map<TransferPartition, Task> running = new HashMap<>();
         Map<TransferPartition, Long> waitingSinceMs = new HashMap<>();
         long waitMs = patienceMs;
@@ -68,6 +75,7 @@ public final class LogScanner implements AutoCloseable {
                 reader.seek(
                         new ReadPosition(task.walk().partition(), task.walk().offset()));
             }
+            boolean isWaiting = true;
             for (ReadResult result : reader.poll(POLL)) {
                 TransferPartition partition = result.partition();
                 Task task = Objects.requireNonNull(running.get(partition));
@@ -76,6 +84,8 @@ public final class LogScanner implements AutoCloseable {
                 if (!result.batches().isEmpty() || state == LogWalk.State.SEARCHING || state == LogWalk.State.READING) {
                     waitingSinceMs.remove(partition);
                 }
+                isWaiting &= result.batches().isEmpty()
+                        && (state == LogWalk.State.BLOCKED || state == LogWalk.State.UNCONFIRMED);
                 boolean isOverdue = nowMs - waitingSinceMs.computeIfAbsent(partition, unused -> nowMs) > waitMs;
                 // One transaction can block any number of partitions, whose waits must not add up.
                 waitMs = isOverdue ? patienceMs / 10 : waitMs;
@@ -85,6 +95,9 @@ public final class LogScanner implements AutoCloseable {
                     waitingSinceMs.remove(partition);
                     task.onEnd().run();
                 }
+            }
+            if (isWaiting) {
+                LockSupport.parkNanos(PAUSE_NS);
             }
         }
         progress.accept("");
