@@ -27,6 +27,11 @@ public final class RetractedSpans {
     /** The format of a row that needs its bitmaps, or a compactor that knows it. Release 0.5.0 can apply neither. */
     public static final int FORMAT = 2;
 
+    /** The cause and the remedies if a change would exceed the limits of a cluster. */
+    public static final String NO_ROOM = "a cluster's retractions have at most " + CLUSTER_SPANS_MAX + " spans and "
+            + (CLUSTER_MAX_BYTES >> 20) + " MiB; run `tidemark topic retractions --prune`, or reinstate those of"
+            + " compacted topics for which `tidemark consume --retracted ID` prints nothing";
+
     private RetractedSpans() {}
 
     /** The id by which operators know the row's retraction. */

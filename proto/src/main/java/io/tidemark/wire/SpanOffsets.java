@@ -90,6 +90,13 @@ public final class SpanOffsets {
         return start < end && (bitmap == null || bitmap.intersects(start - blockOffset, end - blockOffset));
     }
 
+    /** How many offsets it has. */
+    public long count() {
+        return bitmap == null
+                ? endOffset - startOffset
+                : bitmap.rangeCardinality(startOffset - blockOffset, endOffset - blockOffset);
+    }
+
     /** The low bits of its offsets; null if it has its whole range. */
     @Nullable
     RoaringBitmap lowBits() {

@@ -27,10 +27,12 @@ import io.tidemark.repair.RevertPlan.Written;
 import io.tidemark.repair.Scope;
 import io.tidemark.repair.Selection;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.WarningSeverity;
 import io.tidemark.wire.RetractedSpans;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -137,7 +139,10 @@ final class RepairRun {
             terminal.json(result(kind, scope, plan, applied));
         }
         List<PlanWarning> warnings = warnings(plan, applied);
-        PlanWarnings.print(terminal, warnings);
+        Map<Boolean, List<PlanWarning>> byNote = warnings.stream()
+                .collect(
+                        Collectors.partitioningBy(each -> each.getSeverity() == WarningSeverity.WARNING_SEVERITY_INFO));
+        PlanWarnings.print(terminal, byNote.getOrDefault(false, List.of()));
         if (applied == null) {
             terminal.news(
                     plan.id().isEmpty() && plan.revert().keys().isEmpty()
@@ -148,6 +153,7 @@ final class RepairRun {
         } else if (!output.isJson()) {
             PlanText.printOutcome(terminal, plan, applied.written());
         }
+        byNote.getOrDefault(true, List.of()).forEach(note -> terminal.news(note.getMessage()));
         return findings.isComplete() ? PlanWarnings.exitCode(warnings) : ExitCode.UNHEALTHY;
     }
 

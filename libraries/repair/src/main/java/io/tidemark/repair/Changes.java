@@ -11,10 +11,12 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.warning.Names;
 import io.tidemark.wire.RetractedSpans;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,6 +67,30 @@ final class Changes {
                         }
                     });
         }
+    }
+
+    /** The rows that an interrupted command has stored of the planned ones; empty if there was none. */
+    static List<Retraction> begun(List<Retraction> listed, List<Retraction> planned) {
+        Map<String, List<Retraction>> byId =
+                listed.stream().collect(Collectors.groupingBy(RetractedSpans::idOf, TreeMap::new, Collectors.toList()));
+        Set<Retraction> wanted = planned.stream().map(Changes::content).collect(Collectors.toSet());
+        return byId.values().stream()
+                .filter(rows -> rows.stream().map(Changes::content).allMatch(wanted::contains))
+                .max(Comparator.comparingInt(List::size))
+                .orElse(List.of());
+    }
+
+    /** What a planned row shares with the stored one. A cluster may drop the epochs. */
+    private static Retraction content(Retraction row) {
+        return Retraction.newBuilder()
+                .setId(row.getId()
+                        .substring(Math.min(
+                                row.getId().length(), RetractedSpans.idOf(row).length())))
+                .setTopicId(row.getTopicId())
+                .setReinstated(row.getReinstated())
+                .setReason(row.getReason())
+                .addAllSpans(RetractedSpans.withoutEpochs(row).getSpansList())
+                .build();
     }
 
     /** The rows without their content, which only a new retraction needs. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Warns of the mirrors, backups and brokers that would show retracted records. A mirror below feature level 12 cannot tell that itself. */
@@ -61,6 +62,21 @@ public final class LaggingCopies {
                         "Fenced broker " + Names.brief(ids) + " has not confirmed the retraction. If it still runs and"
                                 + " consumers can reach it, it delivers the records until it has the metadata; stop it."
                                 + " A stopped broker hides them when it starts."));
+    }
+
+    /** A note on the backups of topics whose retraction was just made, so that none can have it yet. */
+    static List<PlanWarning> nextBackups(DescribeBackupsResponse recorded, Map<ByteString, String> topics) {
+        Set<String> names = recorded.getStatusesList().stream()
+                .filter(status -> CopyReports.oldestBackupMs(status) < Long.MAX_VALUE)
+                .flatMap(status -> Stream.ofNullable(topics.get(status.getTopicId())))
+                .collect(Collectors.toCollection(TreeSet::new));
+        return names.isEmpty()
+                ? List.of()
+                : List.of(WarningCode.RETRACTION_NOT_BACKED_UP.of(
+                        names,
+                        "The backup of " + Names.brief(names)
+                                + " gets the retraction at its next run or, with --follow, its next"
+                                + " commit. 'tidemark topic retractions' warns until then."));
     }
 
     /** Of the topics with a backup that ends before a retraction's time. Both maps are by topic id. */

@@ -32,9 +32,13 @@ import java.util.stream.Collectors;
 public final class RetractionPlan implements AutoCloseable {
     private static final int ID_CHARS = 12;
     private static final int ROW_OVERHEAD_BYTES = 8;
+
+    /** What the cluster adds to a row, such as its author. */
+    private static final int STORED_ROW_BYTES = 330;
+
     private static final RetractionChange RETRACT = RetractionChange.RETRACTION_CHANGE_RETRACT;
 
-    private final String id = UUID.randomUUID().toString().replace("-", "").substring(0, ID_CHARS);
+    private String id = UUID.randomUUID().toString().replace("-", "").substring(0, ID_CHARS);
     private final RepairTarget target;
     private final Scope scope;
     private final RevertPlan revert;
@@ -114,8 +118,7 @@ public final class RetractionPlan implements AutoCloseable {
                     + " features upgrade', and then this command again");
         } else if (!isHidden) {
             requireFit(findings, isLatest);
-            rows = findings.rows(scope.partitions(), id, reason, isLatest);
-            requireRoom(listed);
+            chooseRows(listed, reason, isLatest);
             copies = LaggingCopies.recorded(target.admin);
             findings.others.addAll(LaggingCopies.mirrors(copies, names));
         }
@@ -190,13 +193,41 @@ public final class RetractionPlan implements AutoCloseable {
         }
     }
 
-    /** The cluster checks each change only by itself. */
-    private void requireRoom(List<Retraction> listed) {
-        if (changes().size() > 1 && bytes(listed) + bytes(rows) > RetractedSpans.CLUSTER_MAX_BYTES) {
-            throw new RepairException(
-                    "the cluster's retractions would exceed " + (RetractedSpans.CLUSTER_MAX_BYTES >> 20)
-                            + " MiB, so nothing was changed; run 'tidemark topic retractions --prune'");
+    private void chooseRows(List<Retraction> listed, String reason, boolean storesBitmaps) {
+        rows = findings.rows(scope.partitions(), id, reason, storesBitmaps);
+        String trialId = id;
+        List<Retraction> begun = changes().size() > 1 ? Changes.begun(listed, rows) : List.of();
+        if (!begun.isEmpty()) {
+            id = RetractedSpans.idOf(begun.get(0));
+            rows = findings.rows(scope.partitions(), id, reason, storesBitmaps);
         }
+        List<Retraction> others = new ArrayList<>(listed);
+        others.removeAll(begun);
+        if (!hasRoom(others) && rows.stream().allMatch(row -> row.getFormat() == 0)) {
+            // These bitmaps only count the records.
+            id = trialId;
+            others = listed;
+            rows = findings.rows(scope.partitions(), id, reason, false);
+        }
+        if (!hasRoom(others)) {
+            throw new RepairException("nothing was changed, because " + RetractedSpans.NO_ROOM);
+        } else if (storesBitmaps
+                && rows.stream()
+                        .flatMap(row -> row.getSpansList().stream())
+                        .anyMatch(span ->
+                                span.hasProducerId() && span.getOffsets().isEmpty())) {
+            findings.warnings.add("there is no room for the offsets of these records, so lag will still count them");
+        }
+    }
+
+    /** The cluster checks each change only by itself. */
+    private boolean hasRoom(List<Retraction> others) {
+        return bytes(others) + bytes(rows) + (long) STORED_ROW_BYTES * rows.size() <= RetractedSpans.CLUSTER_MAX_BYTES
+                && spans(others) + spans(rows) <= RetractedSpans.CLUSTER_SPANS_MAX;
+    }
+
+    private static long spans(List<Retraction> rows) {
+        return rows.stream().mapToLong(Retraction::getSpansCount).sum();
     }
 
     private static long bytes(List<Retraction> rows) {
@@ -256,10 +287,13 @@ public final class RetractionPlan implements AutoCloseable {
             fenced = Changes.apply(target.retractions, RETRACT, change, changes.size() == 1 && revert.isEmpty());
         }
         List<PlanWarning> lagging = new ArrayList<>(LaggingCopies.brokers(fenced));
-        lagging.addAll(LaggingCopies.backups(
+        lagging.addAll(LaggingCopies.nextBackups(
                 copies,
-                names,
-                rows.stream().collect(Collectors.toMap(Retraction::getTopicId, row -> Long.MAX_VALUE, Math::max))));
+                rows.stream()
+                        .collect(Collectors.toMap(
+                                Retraction::getTopicId,
+                                row -> names.getOrDefault(row.getTopicId(), ""),
+                                (first, same) -> first))));
         return new Applied(lagging, revert.apply(producers));
     }
 

@@ -6,6 +6,7 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.RetractedSpans;
+import io.tidemark.wire.SpanOffsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,7 +94,7 @@ final class SelectedSpans {
             ToLongFunction<TopicPartition> records,
             boolean storesBitmaps) {
         boolean usesBitmaps = usesBitmaps(storesBitmaps);
-        boolean keepsBitmaps = usesBitmaps || (storesBitmaps && ranges.bytes <= ONE_CHANGE_BYTES);
+        boolean keepsBitmaps = usesBitmaps || (storesBitmaps && ranges.bytes <= SpanBuilder.BITMAP_BYTES_MAX);
         Retraction empty = common.toBuilder()
                 .setFormat(usesBitmaps ? RetractedSpans.FORMAT : 0)
                 .build();
@@ -119,7 +120,7 @@ final class SelectedSpans {
                 .toList();
     }
 
-    /** Those of one topic. The first has the count of records. */
+    /** Those of one topic. Each counts its own records, so that an interrupted retraction is listed with what it hides. */
     private static final class Rows {
         final Retraction empty;
         final List<Retraction.Builder> all = new ArrayList<>();
@@ -131,7 +132,7 @@ final class SelectedSpans {
         }
 
         void add(List<RetractedSpan> spans, long records, boolean mayContinue) {
-            all.get(0).setRecordCount(all.get(0).getRecordCount() + records);
+            long left = records;
             for (RetractedSpan span : spans) {
                 lastBytes += span.getSerializedSize();
                 if (mayContinue && lastBytes > ONE_CHANGE_BYTES) {
@@ -140,7 +141,11 @@ final class SelectedSpans {
                             .setPartOf(empty.getId()));
                     lastBytes = span.getSerializedSize();
                 }
-                all.get(all.size() - 1).addSpans(span);
+                // A span can also have aborted records and holes, so only the sum of a partition is exact.
+                long count = Math.min(left, new SpanOffsets(span).count());
+                left -= count;
+                Retraction.Builder row = all.get(all.size() - 1);
+                row.addSpans(span).setRecordCount(row.getRecordCount() + count);
             }
         }
     }

@@ -307,6 +307,27 @@ class PartitionTallyTest {
         assertThat(Producers.text(ByteBuffer.wrap(new byte[] {0, (byte) 0xFF}))).isEqualTo("(2 bytes, not text)");
     }
 
+    @Test
+    void aProducersSpansCountTheirRecordsBeyondOneChange() {
+        LogBatch batch = log.write(1, 100, "k=v");
+        SpanBuilder spans = new SpanBuilder(0, true);
+        for (long offset = 0; offset < 300_000 * 50L; offset += 50) {
+            spans.hide(offset, offset + 1, batch);
+            spans.keep(2);
+        }
+        Findings findings = new Findings();
+        findings.spans.add(FakeLog.PARTITION.byName(), spans);
+
+        List<Retraction> rows = findings.rows(List.of(FakeLog.PARTITION), "a", "", true);
+
+        assertThat(new RetractedOffsets.Index(rows)
+                        .of(FakeLog.PARTITION.topicId(), 0)
+                        .count(0, Long.MAX_VALUE))
+                .isEqualTo(300_000);
+        assertThat(rows).allMatch(row -> row.getFormat() == 0);
+        assertThat(rows).allMatch(row -> row.getSerializedSize() < RetractedSpans.REQUEST_MAX_BYTES);
+    }
+
     @ParameterizedTest
     @CsvSource({"0, 3", "0, 50", "4294000000, 50"})
     void oneRetractionHoldsAMillionScatteredRecords(long firstOffset, int distance) {

@@ -90,10 +90,7 @@ final class RetractionChanges {
             }
         }
         RetiredRetractions.retire(cluster, forgotten);
-        return exceedsLimits()
-                ? refuse("a cluster's retractions have at most " + RetractedSpans.CLUSTER_SPANS_MAX + " spans and "
-                        + (RetractedSpans.CLUSTER_MAX_BYTES >> 20) + " MiB; run `tidemark topic retractions --prune`")
-                : cluster.done();
+        return exceedsLimits() ? refuse(RetractedSpans.NO_ROOM) : cluster.done();
     }
 
     private @Nullable String apply(TopicImage topic, Retraction given, @Nullable Retraction stored) {
