@@ -11,6 +11,8 @@ import io.tidemark.cli.NetworkClients;
 import io.tidemark.client.Header;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
@@ -63,9 +65,13 @@ class IncidentsTest {
         cluster.close();
     }
 
-    private static String run(int exitCode, String line) {
-        CommandRun run = CommandRun.of(
+    private static CommandRun attempt(String line) {
+        return CommandRun.of(
                 new NetworkClients(), (line + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+    }
+
+    private static String run(int exitCode, String line) {
+        CommandRun run = attempt(line);
         assertThat(run.exitCode()).as("%s%n%s%s", line, run.out(), run.err()).isEqualTo(exitCode);
         return exitCode == 0 ? run.out() : run.out() + run.err();
     }
@@ -111,10 +117,15 @@ class IncidentsTest {
         return Stream.of(records).filter(record -> !record.contains("=bad")).toList();
     }
 
-    @Test
-    void aRecordThatArrivesAfterTheSearchForKeysIsNotHiddenWithoutItsRevert() {
-        run(0, "topic create racing" + COMPACTED);
-        write("racing", "a=good", "b=good", "a=bad");
+    /** A window ends after the search if the command's clock is ahead of the broker's. */
+    @ParameterizedTest
+    @ValueSource(strings = {"content", "window", "offsets"})
+    void aRecordThatArrivesAfterTheSearchForKeysIsReportedAndNotHidden(String topic) {
+        run(0, "topic create " + topic + COMPACTED);
+        write(topic, "a=good", "b=good");
+        long goodMs = System.currentTimeMillis();
+        await().until(() -> System.currentTimeMillis() > goodMs + 1);
+        write(topic, "a=bad");
         Operator operator = new Operator() {
             private boolean hasWritten;
 
@@ -132,7 +143,7 @@ class IncidentsTest {
             public void clearProgress() {
                 if (!hasWritten) {
                     hasWritten = true;
-                    write("racing", "b=bad");
+                    write(topic, "b=bad");
                 }
             }
 
@@ -145,16 +156,23 @@ class IncidentsTest {
         Content bad = new Content(Set.of(), Map.of("v", Set.of(ByteBuffer.wrap(FakeLog.bytes("bad")))), null);
         try (RepairTarget target =
                 new RepairTarget(config, Admin.create(config), () -> GroupAdmin.create(config), operator)) {
+            Selection selection =
+                    switch (topic) {
+                        case "content" -> Selection.ofAll(Set.of()).with(bad);
+                        case "window" -> Selection.ofTimes(goodMs + 1, goodMs + 3_600_000, Set.of());
+                        default -> Selection.ofOffsets(2, 4, Set.of());
+                    };
             Scope scope = new Scope(
                     LogScanner.partitionsOf(
-                            target.admin.describeTopics(List.of("racing")).get(0)),
-                    Selection.ofAll(Set.of()).with(bad),
+                            target.admin.describeTopics(List.of(topic)).get(0)),
+                    selection,
                     false);
             var options = new RevertPlan.Options(null, RevertPlan.Lost.refuse, false);
             try (RetractionPlan plan = RetractionPlan.of(target, scope, RetractionPlan.Kind.RETRACT, "x", options)) {
                 assertThat(plan.findings().records())
                         .as("each of these keys has one bad record")
                         .isEqualTo(plan.revert().keys().get(0).total());
+                assertThat(plan.findings().isComplete()).isFalse();
             }
         }
     }
@@ -169,7 +187,10 @@ class IncidentsTest {
         run(0, backup);
         long timeMs = System.currentTimeMillis();
         run(0, backup);
-        run(0, "topic retract " + topic + " --partition 0 --offsets 1 --reason x --yes");
+        assertThat(attempt("topic retract " + topic + " --partition 0 --offsets 1 --reason x --yes")
+                        .err())
+                .contains("gets the retraction at its next run")
+                .doesNotContain("warning");
         if (topic.equals("pruned")) {
             run(0, "topic trim pruned --all --yes");
             await().until(() -> run(0, "topic retractions pruned --prune").contains("Pruned"));
@@ -232,6 +253,23 @@ class IncidentsTest {
         run(0, "topic retract lagging --from -1h --to now --producer none --reason x --yes");
         run(0, "topic retract lagging --partition 0 --offsets 70-80 --reason overlap --yes");
         assertThat(run(0, "group describe slow -o json")).contains("\"lag\": 30,");
+    }
+
+    @Test
+    void lagLeavesOutHiddenRecordsBeforeAGroupsFirstCommit() {
+        run(0, "topic create unstarted --partitions 1");
+        write("unstarted", mixed(30));
+        run(0, "topic retract unstarted --header v=bad --reason x --yes");
+        try (GroupConsumer stuck = GroupConsumer.create(cluster.clientConfig()
+                .with("group.id", "stuck")
+                .with("auto.offset.reset", "earliest")
+                .with("enable.auto.commit", "false"))) {
+            stuck.subscribe(List.of("unstarted"), RebalanceListener.NONE);
+            await().pollInSameThread()
+                    .until(() -> !stuck.poll(Duration.ofMillis(100)).isEmpty());
+
+            assertThat(attempt("group describe stuck").err()).contains("up to 20 records are unread");
+        }
     }
 
     @Test
@@ -359,6 +397,25 @@ class IncidentsTest {
                 .contains("other records in ledger-0");
         run(0, "topic retract ledger --header v=bad --reason x --yes");
         assertThat(read("ledger")).containsExactly("c=good", "d=good");
+    }
+
+    @Test
+    void aSelectionByContentNamesTheAbortedRecordsThatOnlyAFileCanSelect() {
+        run(0, "topic create aborts --partitions 1");
+        write("aborts", "a=good", "b=bad");
+        try (TransactionalProducer producer =
+                TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "aborts"))) {
+            producer.begin();
+            send(producer, "aborts", "c=bad", "d=bad");
+            producer.abort();
+        }
+        await().until(() -> attempt("topic retract aborts --header v=bad").err().contains("2 aborted records"));
+
+        Path file = directory.resolve("bad.jsonl");
+        String all = "aborts --isolation-level read_uncommitted";
+        save(file, run(0, "consume " + all + " --from 1 -o json"));
+        run(0, "topic retract aborts --reason x --yes --records " + file);
+        assertThat(read(all)).containsExactly("a=good");
     }
 
     @ParameterizedTest

@@ -415,7 +415,7 @@ public enum WarningCode {
     RETRACTION_UNCONFIRMED(WARNING_SEVERITY_ERROR),
     /** A backup of these topics does not have the retraction yet, so a restore in another cluster can show the records. Run the backup, unless it runs with {@code --follow}. */
     RETRACTION_NOT_BACKED_UP(WARNING_SEVERITY_INFO),
-    /** An open transaction or a silent leader keeps part of these partitions from being read. Run the command again later. */
+    /** An open transaction or a silent leader keeps part of these partitions from being read, or selected records are still arriving. Run the command again later. */
     SELECTION_UNREAD(WARNING_SEVERITY_ERROR),
     /** Later records of these partitions have approximate arrival times, and may belong to the window. Check the offsets that the message lists, and select the bad ones with {@code --offsets}. */
     SELECTION_TIMES_APPROXIMATE(WARNING_SEVERITY_ERROR),

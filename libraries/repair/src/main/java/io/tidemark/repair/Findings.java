@@ -25,7 +25,7 @@ public final class Findings {
     /** By partition, the offset from which an open transaction hides the rest of the selection. */
     final Map<TopicPartition, Long> blocked = new TreeMap<>();
 
-    /** Partitions that may still get records of the selection. */
+    /** Partitions that may still get records of the selection, or have got some since the search for keys. */
     final Set<TopicPartition> unconfirmed = new TreeSet<>();
 
     /** By partition, the offsets of later records that may have arrived in the window. */
@@ -41,15 +41,17 @@ public final class Findings {
     public final List<PlanWarning> others = new ArrayList<>();
 
     public final List<String> warnings = new ArrayList<>();
+    long abortedUnseen;
     private boolean isApproximate;
 
     void add(LogWalk walk, PartitionTally tally, GroupPositions groups) {
         TopicPartition partition = walk.partition().byName();
         if (walk.state() == LogWalk.State.BLOCKED) {
             blocked.put(partition, walk.offset());
-        } else if (walk.state() != LogWalk.State.DONE) {
+        } else if (walk.state() != LogWalk.State.DONE || tally.hasLateRecords()) {
             unconfirmed.add(partition);
         }
+        abortedUnseen += tally.abortedUnseen();
         tally.missed().ifPresent(offsets -> missed.put(partition, offsets));
         if (tally.isEmpty()) {
             return;

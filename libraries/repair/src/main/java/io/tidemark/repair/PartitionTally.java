@@ -29,10 +29,12 @@ public final class PartitionTally {
     private long lastOffset = -1;
     private long records;
     private long aborted;
+    private long abortedUnseen;
     private long alreadyHidden;
     private long keptBetween;
     private long keptSinceLast;
     private boolean isApproximate;
+    private boolean hasLateRecords;
     private long missedFirstOffset = -1;
     private long missedLastOffset = -1;
 
@@ -73,6 +75,9 @@ public final class PartitionTally {
         long[] all =
                 batch.offsets(selection.startOffset(), selection.endOffset()).toArray();
         long[] chosen = selection.offsetsIn(batch);
+        abortedUnseen +=
+                batch.isAborted() && selection.content().readsRecords() && selection.selects(batch) ? all.length : 0;
+        hasLateRecords = hasLateRecords || selection.isLate(partition, batch);
         if (all.length > 0 && selection.mayMiss(batch)) {
             missedFirstOffset = missedFirstOffset < 0 ? all[0] : missedFirstOffset;
             missedLastOffset = all[all.length - 1];
@@ -179,6 +184,15 @@ public final class PartitionTally {
     /** The offsets of later records that may have arrived in the window, as FIRST-LAST. */
     Optional<String> missed() {
         return missedFirstOffset < 0 ? Optional.empty() : Optional.of(missedFirstOffset + "-" + missedLastOffset);
+    }
+
+    /** The aborted records whose keys and headers the selection would need. */
+    long abortedUnseen() {
+        return abortedUnseen;
+    }
+
+    boolean hasLateRecords() {
+        return hasLateRecords;
     }
 
     boolean isApproximate() {

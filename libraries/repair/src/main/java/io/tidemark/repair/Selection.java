@@ -62,7 +62,7 @@ public record Selection(
     /** The selection in one partition. Only such a one can judge records. */
     Selection in(TransferPartition partition) {
         Roaring64NavigableMap left = skipped.of(partition.byName());
-        long searchedEnd = isWholeWindow() ? OPEN : searchedEnds.getOrDefault(partition.byName(), OPEN);
+        long searchedEnd = searchedEnd(partition);
         ListedRecords listed = content.listed();
         if (listed == null) {
             return new Selection(
@@ -91,7 +91,18 @@ public record Selection(
                 offset -> offset < searchedEnd && own.contains(offset) && !left.contains(offset));
     }
 
-    /** Whether it has every record of its producers between two times. */
+    private long searchedEnd(TransferPartition partition) {
+        return searchedEnds.getOrDefault(partition.byName(), OPEN);
+    }
+
+    /** Whether only the end of the search for keys keeps it from selecting records of the batch. */
+    boolean isLate(TransferPartition partition, LogBatch batch) {
+        return batch.endOffset() > searchedEnd(partition)
+                && !batch.isAborted()
+                && without(skipped, Map.of()).in(partition).offsetsIn(batch).length > 0;
+    }
+
+    /** Whether it has every record of its producers between two times, except the {@link #isLate late} ones. */
     boolean isWholeWindow() {
         return isByTime() && content.isAny() && skipped.partitions().isEmpty();
     }

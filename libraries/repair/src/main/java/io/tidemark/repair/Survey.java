@@ -136,9 +136,8 @@ final class Survey {
                     .add(
                             WarningCode.SELECTION_UNREAD.of(
                                     subjects(findings.unconfirmed),
-                                    "the leaders of " + names(findings.unconfirmed)
-                                            + " have not confirmed that the selection's last"
-                                            + " record has arrived; check 'tidemark cluster health' and the clocks, and run the command again"));
+                                    "records of the selection may still be arriving in " + names(findings.unconfirmed)
+                                            + "; stop the faulty producer, check 'tidemark cluster health' and the clocks, and run the command again"));
         }
         if (!findings.missed.isEmpty()) {
             List<String> places = findings.missed.entrySet().stream()
@@ -162,6 +161,11 @@ final class Survey {
             findings.warnings.add("if " + Names.brief(restoredTopics)
                     + " had transactions and was restored below feature level 12, their records count as plain writes;"
                     + " check the first and last offsets");
+        }
+        if (findings.abortedUnseen > 0) {
+            findings.warnings.add("keys and headers cannot select among " + findings.abortedUnseen
+                    + " aborted records, which Kafka's consumers get unless they set read_committed; to hide bad ones,"
+                    + " filter 'tidemark consume --isolation-level read_uncommitted -o json' for --records");
         }
         if (findings.isApproximate() && selection.isByTime()) {
             findings.warnings.add("some arrival times are approximate; check the first and last offsets");
@@ -223,7 +227,7 @@ final class Survey {
                     findings,
                     torn,
                     "the selected transactions may have other records in " + names(torn)
-                            + "; select by time, in all their topics");
+                            + "; name all their topics, and select whole transactions, as a window of time does");
         } else if (!unread.isEmpty()) {
             doubt(
                     findings,
