@@ -313,32 +313,32 @@ class RevertCommandTest {
     void aSelectionByContentUsesABackupOnlyIfThatBeganBeforeItsFirstRecord(@TempDir Path repositories) {
         run(
                 0,
-                "topic create rates --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536"
+                "topic create tariffs --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536"
                         + " --config min.cleanable.dirty.ratio=0.01");
-        String early = "backup run --topic rates --repo " + repositories.resolve("early");
-        String late = "backup run --topic rates --repo " + repositories.resolve("late");
+        String early = "backup run --topic tariffs --repo " + repositories.resolve("early");
+        String late = "backup run --topic tariffs --repo " + repositories.resolve("late");
         try (Producer producer = faulty()) {
-            send(producer, "rates", "a", "ancient");
+            send(producer, "tariffs", "a", "ancient");
             replace(producer, "ancient", "precious");
             run(0, early);
             replace(producer, "precious", "bad", early);
             run(0, late);
             replace(producer, "bad", "worse", early, late);
         }
-        String revert = "topic revert rates --header h=bad --header h=worse --yes --repo ";
+        String revert = "topic revert tariffs --header h=bad --header h=worse --yes --repo ";
 
-        assertThat(run(1, revert + repositories.resolve("late"))).contains("earlier value of the key a in rates-1");
+        assertThat(run(1, revert + repositories.resolve("late"))).contains("earlier value of the key a in tariffs-1");
         assertThat(run(0, revert + repositories.resolve("early"))).contains("Reverted 1 key.");
-        assertThat(run(0, "consume rates --partition 1 --last 1")).isEqualTo("precious\n");
+        assertThat(run(0, "consume tariffs --partition 1 --last 1")).isEqualTo("precious\n");
     }
 
     /** Writes the key a, runs the backups, and waits until compaction has removed its earlier value. */
     private static void replace(Producer producer, String earlier, String value, String... backups) {
-        send(producer, "rates", "a", value);
+        send(producer, "tariffs", "a", value);
         List.of(backups).forEach(backup -> run(0, backup));
         await().atMost(Duration.ofSeconds(60)).until(() -> {
-            send(producer, "rates", "filler", "x".repeat(20_000));
-            return !run(0, "consume rates --partition 1").contains(earlier);
+            send(producer, "tariffs", "filler", "x".repeat(20_000));
+            return !run(0, "consume tariffs --partition 1").contains(earlier);
         });
     }
 
