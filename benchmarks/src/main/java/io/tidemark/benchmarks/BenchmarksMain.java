@@ -2,6 +2,7 @@
 package io.tidemark.benchmarks;
 
 import io.tidemark.benchmarks.backup.BackupBenchmark;
+import io.tidemark.benchmarks.backup.RepairBenchmark;
 import io.tidemark.benchmarks.peer.DevStart;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -17,6 +18,7 @@ import picocli.CommandLine.Command;
             RunCommand.class,
             ReportCommand.class,
             BackupBenchmark.class,
+            RepairBenchmark.class,
             MirrorCommand.class,
             SitesCommand.class,
             DevStart.class

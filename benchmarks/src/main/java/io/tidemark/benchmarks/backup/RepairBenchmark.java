@@ -24,12 +24,14 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Prints how the CPU time of a repair grows with its records, keys and partitions, and what hidden records cost a reader. */
-@Command(name = "repair", mixinStandardHelpOptions = true, showDefaultValues = true)
+@Command(
+        name = "repair",
+        description = "The cost of topic retract at two sizes, and of reading past hidden records.",
+        showDefaultValues = true)
 public final class RepairBenchmark implements Callable<Integer> {
     private static final int VALUE_BYTES = 100;
     private static final int READS = 4;
@@ -42,73 +44,93 @@ public final class RepairBenchmark implements Callable<Integer> {
     @Option(names = "--partitions", description = "Those of the larger case.")
     private int partitions = 1_000;
 
+    @Option(names = "--grow", split = ",", paramLabel = "WHAT", description = "Some of records, keys and partitions.")
+    private List<Growth> growths = List.of(Growth.values());
+
     @Option(names = "--work", paramLabel = "DIR", description = "The cluster's data goes here.")
     private Path work = Path.of("benchmarks", "target", "repair");
 
+    private enum Growth {
+        RECORDS,
+        KEYS,
+        PARTITIONS
+    }
+
+    /** In seconds. The command's CPU time includes the start of its JVM. */
+    private record Cost(double commandCpu, double nodesCpu, double elapsed) {
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "%.1f | %.1f | %.1f", commandCpu, nodesCpu, elapsed);
+        }
+    }
+
     /** A plain topic has two good records for each bad one, in random order. A compacted one has a good and a bad one for each key. */
     private record Case(String topic, int badRecords, int partitions, boolean isCompacted) {}
-
-    /** Runs the benchmark, and ends the process with its exit code. */
-    public static void main(String[] arguments) {
-        System.exit(new CommandLine(new RepairBenchmark()).execute(arguments));
-    }
 
     @Override
     public Integer call() throws Exception {
         Path directory = Files.createTempDirectory(Files.createDirectories(work.toAbsolutePath()), "run-");
         try (TidemarkSystem cluster = TidemarkSystem.open(new SystemOptions(directory, "1g", null), false)) {
             cluster.start();
-            System.out.println(
-                    "| Grows | Smaller | CPU s | Larger | CPU s | Ratio, at most 12 |\n" + "|---".repeat(6) + "|");
-            Case scattered = new Case("records", records, 1, false);
-            fill(cluster, scattered);
-            double visibleS = readSeconds(cluster, scattered);
-            compare(cluster, new Case("records-small", records / 10, 1, false), scattered, records);
-            double hiddenS = readSeconds(cluster, scattered);
-            Case keys = new Case("keys", records, 1, true);
-            fill(cluster, keys);
-            compare(cluster, new Case("keys-small", records / 10, 1, true), keys, records);
-            Case wide = new Case("partitions", partitions * RECORDS_PER_PARTITION, partitions, true);
-            fill(cluster, wide);
-            compare(
-                    cluster,
-                    new Case("partitions-small", wide.badRecords / 10, partitions / 10, true),
-                    wide,
-                    partitions);
-            System.out.printf(
-                    Locale.ROOT,
-                    "%nA read takes %.2f s, and %.2f s with %,d hidden records: %.2f of its speed, at least 0.5.%n",
-                    visibleS,
-                    hiddenS,
-                    records,
-                    visibleS / hiddenS);
+            System.out.println("| Case | Size | Command's CPU s | Nodes' CPU s | Elapsed s | CPU ratio, at most 12 |\n"
+                    + "|---".repeat(6) + "|");
+            for (Growth growth : growths) {
+                switch (growth) {
+                    case RECORDS -> compareRecords(cluster);
+                    case KEYS -> compare(cluster, filled(cluster, new Case("keys", records, 1, true)), records);
+                    case PARTITIONS ->
+                        compare(
+                                cluster,
+                                filled(
+                                        cluster,
+                                        new Case("partitions", partitions * RECORDS_PER_PARTITION, partitions, true)),
+                                partitions);
+                }
+            }
         } finally {
             TemporaryDirectory.delete(directory);
         }
         return 0;
     }
 
-    private static void compare(TidemarkSystem cluster, Case smaller, Case larger, int size)
-            throws IOException, InterruptedException {
-        fill(cluster, smaller);
-        double smallerS = repairCpuSeconds(cluster, smaller);
-        double largerS = repairCpuSeconds(cluster, larger);
+    private void compareRecords(TidemarkSystem cluster) throws IOException, InterruptedException {
+        Case scattered = filled(cluster, new Case("records", records, 1, false));
+        double visibleS = readSeconds(cluster, scattered);
+        compare(cluster, scattered, records);
+        double hiddenS = readSeconds(cluster, scattered);
         System.out.printf(
                 Locale.ROOT,
-                "| %s | %,d | %.1f | %,d | %.1f | %.1f |%n",
+                "A read takes %.2f s, and %.2f s with %,d hidden records: %.2f of its speed, at least 0.5.%n",
+                visibleS,
+                hiddenS,
+                records,
+                visibleS / hiddenS);
+    }
+
+    private static void compare(TidemarkSystem cluster, Case larger, int size)
+            throws IOException, InterruptedException {
+        Case smaller = new Case(
+                larger.topic + "-small",
+                larger.badRecords / 10,
+                Math.max(1, larger.partitions / 10),
+                larger.isCompacted);
+        Cost small = repair(cluster, filled(cluster, smaller));
+        System.out.printf(Locale.ROOT, "| %s | %,d | %s | |%n", larger.topic, size / 10, small);
+        Cost large = repair(cluster, larger);
+        System.out.printf(
+                Locale.ROOT,
+                "| %s | %,d | %s | %.1f |%n",
                 larger.topic,
-                size / 10,
-                smallerS,
                 size,
-                largerS,
-                largerS / smallerS);
+                large,
+                (large.commandCpu + large.nodesCpu) / (small.commandCpu + small.nodesCpu));
     }
 
     private static ClientConfig config(TidemarkSystem cluster) {
         return ClientConfig.of(cluster.bootstrap());
     }
 
-    private static void fill(TidemarkSystem cluster, Case each) throws IOException, InterruptedException {
+    private static Case filled(TidemarkSystem cluster, Case each) throws IOException, InterruptedException {
         Map<String, String> configs = Map.of("cleanup.policy", each.isCompacted ? "compact" : "delete");
         cluster.createTopic(new TopicSpec(each.topic, each.partitions, configs), Duration.ofMinutes(3));
         try (Producer producer = Producer.create(config(cluster))) {
@@ -133,15 +155,17 @@ public final class RepairBenchmark implements Callable<Integer> {
                 throw new IOException("cannot fill topic " + each.topic, failure.get());
             }
         }
+        return each;
     }
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Of the whole command, including the start of its JVM. */
-    private static double repairCpuSeconds(TidemarkSystem cluster, Case each) throws IOException, InterruptedException {
+    private static Cost repair(TidemarkSystem cluster, Case each) throws IOException, InterruptedException {
         double beforeS = endedChildrenCpuSeconds();
+        double nodesBeforeS = runningChildrenCpuSeconds();
+        long startNs = System.nanoTime();
         Process command = new ProcessBuilder(cluster.commandLine(List.of(
                         "topic", "retract", each.topic, "--header", "version=bad", "--reason", "benchmark", "--yes")))
                 .redirectErrorStream(true)
@@ -152,7 +176,21 @@ public final class RepairBenchmark implements Callable<Integer> {
                 || (each.isCompacted && !output.contains("Reverted " + each.badRecords + " keys"))) {
             throw new IOException("the repair of " + each.topic + " has failed:\n" + output);
         }
-        return endedChildrenCpuSeconds() - beforeS;
+        return new Cost(
+                endedChildrenCpuSeconds() - beforeS,
+                runningChildrenCpuSeconds() - nodesBeforeS,
+                (System.nanoTime() - startNs) / 1e9);
+    }
+
+    private static double runningChildrenCpuSeconds() {
+        return ProcessHandle.current()
+                        .descendants()
+                        .mapToLong(node -> node.info()
+                                .totalCpuDuration()
+                                .orElse(Duration.ZERO)
+                                .toMillis())
+                        .sum()
+                / 1e3;
     }
 
     /** The fields cutime and cstime. */
