@@ -50,12 +50,7 @@ final class CopierRecords {
         if (topic.state() != TOPIC_STATE_MIRROR || partition.leaderEpoch() != row.getLeaderEpoch() || overtaken) {
             return ERROR_CODE_FENCED_LEADER_EPOCH;
         }
-        // Voters of an earlier release may drop these fields, and a failover decides by them.
-        cluster.put(
-                MirrorLinks.PARTITIONS,
-                GapHistory.followsTraffic(cluster)
-                        ? row
-                        : row.toBuilder().clearSourceEndMs().clearPeakOffsets().build());
+        cluster.put(MirrorLinks.PARTITIONS, row);
         return ERROR_CODE_UNSPECIFIED;
     }
 }

@@ -44,14 +44,9 @@ final class GapHistory {
     /** Takes valid gaps, if the feature level has them. */
     static void adopt(ClusterDraft cluster, List<OffsetGap> gaps, TopicStatus.Builder status) {
         if (isSupported(cluster) && !gaps.isEmpty() && OffsetGaps.isValid(gaps)) {
-            List<OffsetGap> merged = OffsetGaps.merged(status.getGapsList(), supported(cluster, gaps));
+            List<OffsetGap> merged = OffsetGaps.merged(status.getGapsList(), gaps);
             status.clearGaps().addAllGaps(merged);
         }
-    }
-
-    /** Voters of an earlier release ignore some fields, and every voter must decide alike. */
-    static List<OffsetGap> supported(ClusterDraft cluster, List<OffsetGap> gaps) {
-        return followsTraffic(cluster) ? gaps : OffsetGaps.withoutTraffic(gaps);
     }
 
     /** Announces the gap of a failover, so that leaders withhold their log ends from its start. */
@@ -68,8 +63,10 @@ final class GapHistory {
                     .addAllCommonEnds(unknown)
                     .addAllStartOffsets(unknown)
                     .addAllResumeOffsets(unknown);
-            gap.setAddedResumeOffset(
-                    OffsetGaps.nextAddedResumeOffset(status.getGapsList(), unknown.size(), span(cluster, gap)));
+            if (followsTraffic(cluster)) {
+                gap.setAddedResumeOffset(
+                        OffsetGaps.nextAddedResumeOffset(status.getGapsList(), unknown.size(), span(cluster, gap)));
+            }
             adopt(cluster, List.of(gap.build()), status);
         }
     }
@@ -140,7 +137,7 @@ final class GapHistory {
                 : OffsetGaps.failoverSpan(cluster.before().clusterId(), gap.getSize());
     }
 
-    static boolean followsTraffic(ClusterDraft cluster) {
+    private static boolean followsTraffic(ClusterDraft cluster) {
         return cluster.before().featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
     }
 

@@ -96,9 +96,8 @@ final class TopicAlterations {
         if (!ForkHistory.isSupported(cluster)) {
             known.clearSourceForks();
         }
-        known.clearGaps();
-        if (GapHistory.isSupported(cluster)) {
-            known.addAllGaps(GapHistory.supported(cluster, alteration.getGapsList()));
+        if (!GapHistory.isSupported(cluster)) {
+            known.clearGaps();
         }
         if (!byLink || alteration.getGapsCount() > 0) {
             known.clearSourceEndOffsets();

@@ -58,6 +58,7 @@ class GapHistoryTest {
         failOver(fork(7));
 
         assertThat(OffsetGaps.resumeOffset(gaps(), 0)).isEqualTo(resumeOffset);
+        assertThat(gaps()).as("as an older voter decides").isEqualTo(OffsetGaps.withoutTraffic(gaps()));
     }
 
     @Test
