@@ -278,6 +278,17 @@ class SharePartitionTest {
         assertThat(partition.startOffset()).isEqualTo(900_003);
     }
 
+    @Test
+    void aRecordThatIsNeverAcknowledgedDelaysThoseBehindAGapOnlyUntilItIsExhausted() {
+        append(1, -900_000, 1);
+        for (int count = 1; count <= 5; count++) {
+            assertThat(acquire("a")).isEqualTo("0-0#" + count);
+            assertThat(acquire("b")).isEmpty();
+            partition.expireLocks(settings, Long.MAX_VALUE - 1);
+        }
+        assertThat(acquire("b")).isEqualTo("900001-900001#1");
+    }
+
     /** KAFKA-19972. */
     @Test
     void aConsumerThatCrashesOnARecordExhaustsIt() {
