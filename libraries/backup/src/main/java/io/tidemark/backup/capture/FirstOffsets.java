@@ -7,11 +7,16 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.v1.OffsetGap;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.warning.WarningCode;
+import io.tidemark.wire.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -56,5 +61,19 @@ final class FirstOffsets {
                 .mapToLong(Timeline::endOffset)
                 .max()
                 .orElse(ANY);
+    }
+
+    /** The finding if a log begins above the expected offset. The offsets of a gap had no records. */
+    static Optional<PlanWarning> deletedUnread(
+            String name, List<OffsetGap> gaps, int partition, long expected, long logStart) {
+        long first = OffsetGaps.after(gaps, partition, expected);
+        long end = OffsetGaps.before(gaps, partition, logStart);
+        return expected == ANY || end <= first
+                ? Optional.empty()
+                : Optional.of(
+                        WarningCode.RECORDS_DELETED_UNREAD.of(
+                                name,
+                                "Offsets " + first + " to " + (end - 1) + " of " + name
+                                        + " were deleted before the backup read them. Back up more often, or raise the topic's retention."));
     }
 }

@@ -20,6 +20,7 @@ import io.tidemark.client.transfer.follow.Tombstones;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
+import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.warning.WarningCode;
@@ -376,9 +377,7 @@ public final class PartitionCapture {
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
             draft.noteTransactions(
                     batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), pending.unselectedTopics, nowMs);
-            if (!batches.isEmpty()) {
-                store(draft, batches, nowMs);
-            }
+            store(draft, batches, nowMs);
         }
         if (compactionSeenMs < 0 || records.cleanedEndOffset() > 0) {
             compactionSeenMs = nowMs;
@@ -400,20 +399,21 @@ public final class PartitionCapture {
     private void raiseLogStart(TimelineDraft draft, long logStart, long nowMs) {
         long seenMs = Math.max(nowMs, timeline.completeUntilMs() + 1);
         long expected = TimelineDraft.isUnread(timeline) ? expectedStartOffset : offset();
-        draft.raiseLogStart(logStart, seenMs, expected == 0 && timeline.fromMs() == 0);
+        List<OffsetGap> gaps = topic.latest().settings().gaps();
+        store(draft, draft.raiseLogStart(logStart, seenMs, expected == 0 && timeline.fromMs() == 0, gaps), nowMs);
         pending.logStarts.add(new Index.LogStart(timeline.id(), seenMs, logStart));
         pending.onEvent(seenMs);
-        if (expected != FirstOffsets.ANY && logStart > expected) {
-            expectedStartOffset = logStart;
-            output.onFinding(
-                    WarningCode.RECORDS_DELETED_UNREAD.of(
-                            name(),
-                            "Offsets " + expected + " to " + (logStart - 1) + " of " + name()
-                                    + " were deleted before the backup read them. Back up more often, or raise the topic's retention."));
-        }
+        FirstOffsets.deletedUnread(name(), gaps, timeline.partition(), expected, logStart)
+                .ifPresent(finding -> {
+                    expectedStartOffset = logStart;
+                    output.onFinding(finding);
+                });
     }
 
     private void store(TimelineDraft draft, List<ArrivedBatch> batches, long nowMs) {
+        if (batches.isEmpty()) {
+            return;
+        }
         long firstMs = timeline.completeUntilMs() + 1;
         uncommittedFromMs = uncommittedFromMs < 0 ? firstMs : Math.min(uncommittedFromMs, firstMs);
         if (pending.leavesOutTopics) {

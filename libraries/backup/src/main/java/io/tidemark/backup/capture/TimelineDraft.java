@@ -10,9 +10,12 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.client.transfer.OffsetsLog;
+import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.OffsetGap;
+import io.tidemark.wire.OffsetGaps;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -132,8 +135,13 @@ final class TimelineDraft {
                 && timeline.gaps().isEmpty();
     }
 
-    /** Unless {@code isGap}, a timeline that has not been read yet begins at the offset. */
-    void raiseLogStart(long offset, long seenMs, boolean isGap) {
+    /**
+     * Unless {@code isGap}, a timeline that has not been read yet begins at the offset.
+     *
+     * @return the batches to store in place of the deleted placeholders of an offset gap
+     */
+    List<ArrivedBatch> raiseLogStart(long offset, long seenMs, boolean isGap, List<OffsetGap> offsetGaps) {
+        List<ArrivedBatch> placeholders = new ArrayList<>();
         logStartOffset = offset;
         if (isUnread(origin) && !isGap) {
             // The source may have held the earlier records until just now.
@@ -141,12 +149,23 @@ final class TimelineDraft {
             startOffset = offset;
             endOffset = offset;
         } else if (offset > endOffset) {
-            gaps.addDeleted(endOffset, offset, new Window(completeUntilMs + 1, seenMs - 1));
+            long nextOffset = Math.min(offset, OffsetGaps.after(offsetGaps, origin.partition(), endOffset));
+            long arrivalMs = Math.max(completeUntilMs + 1, lastBatch == null ? 1 : lastBatch.arrivalMs());
+            for (long from = endOffset; from < nextOffset; from += Integer.MAX_VALUE) {
+                ByteBuffer batch = BatchSubset.vacancy(
+                        from, Math.min(nextOffset, from + Integer.MAX_VALUE), Math.max(0, leaderEpoch));
+                placeholders.add(new ArrivedBatch(batch, arrivalMs));
+                bytes += batch.remaining();
+            }
+            if (nextOffset < offset) {
+                gaps.addDeleted(nextOffset, offset, new Window(completeUntilMs + 1, seenMs - 1));
+            }
             gaps.onReached(offset, seenMs);
             endOffset = offset;
             leaderEpoch = -1;
             lastBatch = null;
         }
+        return placeholders;
     }
 
     /**

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
+import io.tidemark.v1.OffsetGap;
 import io.tidemark.wire.ReservedNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +68,19 @@ public record TopicSettings(
     /** A config's effective value; nothing if the built-in default applied. */
     public Optional<String> effective(String config) {
         return Optional.ofNullable(configs.getOrDefault(config, inheritedConfigs.get(config)));
+    }
+
+    /** The {@link #offsetGaps} as the cluster has them, without their sequences. */
+    public List<OffsetGap> gaps() {
+        return Objects.requireNonNullElse(offsetGaps, List.<SkippedRanges>of()).stream()
+                .map(stored -> OffsetGap.newBuilder()
+                        .setSize(stored.size())
+                        .addAllCommonEnds(stored.commonEnds())
+                        .addAllStartOffsets(stored.startOffsets())
+                        .addAllResumeOffsets(stored.resumeOffsets())
+                        .setAddedResumeOffset(Objects.requireNonNullElse(stored.addedResumeOffset(), 0L))
+                        .build())
+                .toList();
     }
 
     /** Whether the effective cleanup policy includes compaction. */

@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
+import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
@@ -53,6 +54,11 @@ public final class ModelLog {
         ByteBuffer batch = builder.build(endOffset, leaderEpoch);
         batches.add(new ArrivedBatch(batch, source.advance(1)));
         endOffset = RecordBatch.endOffset(batch);
+    }
+
+    void skipTo(long resumeOffset) {
+        batches.add(new ArrivedBatch(BatchSubset.vacancy(endOffset, resumeOffset, leaderEpoch), source.advance(1)));
+        endOffset = resumeOffset;
     }
 
     public void fill(int records) {
@@ -171,7 +177,8 @@ public final class ModelLog {
                 .filter(each -> RecordBatch.endOffset(each.batch()) > position.offset())
                 .toList();
         List<ArrivedBatch> served = rest.subList(0, Math.min(3, rest.size()));
-        boolean sparse = served.stream().anyMatch(each -> RecordBatch.count(each.batch()) == 0);
+        boolean sparse = served.stream()
+                .anyMatch(each -> RecordBatch.count(each.batch()) == 0 && !BatchSubset.isVacancy(each.batch()));
         long completeMs = served.size() == rest.size()
                 ? source.nowMs()
                 : served.get(served.size() - 1).arrivalMs() - 1;

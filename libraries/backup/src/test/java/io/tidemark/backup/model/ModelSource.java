@@ -65,6 +65,17 @@ public final class ModelSource implements BackupSource {
         return all.get(0);
     }
 
+    /** Leaves the only offset gap of a topic that has one partition and no configs. */
+    public void failOver(String name, long resumeOffset) {
+        ModelLog log = logs(name).get(0);
+        List<Long> ends = List.of(log.endOffset());
+        var gaps = List.of(new TopicSettings.SkippedRanges(1, ends, ends, List.of(resumeOffset), null));
+        topics.put(
+                find(name).orElseThrow(),
+                new TopicSettings(name, 1, 3, Map.of(), Map.of(), null, null, null, null, null, null, null, gaps));
+        log.skipTo(resumeOffset);
+    }
+
     public void delete(String name) {
         advance(1);
         topics.remove(find(name).orElseThrow());

@@ -5,7 +5,6 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
-import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicDescription;
@@ -17,7 +16,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.IntStream;
 
 /** Decides which offsets a restored topic skips. Only a topic that gets its own name back has readers with positions in it. */
@@ -176,17 +174,7 @@ final class GapPlanner {
     }
 
     private static List<OffsetGap> gapsOf(TopicHistory topic) {
-        return Objects.requireNonNullElse(
-                        topic.latest().settings().offsetGaps(), List.<TopicSettings.SkippedRanges>of())
-                .stream()
-                .map(stored -> OffsetGap.newBuilder()
-                        .setSize(stored.size())
-                        .addAllCommonEnds(stored.commonEnds())
-                        .addAllStartOffsets(stored.startOffsets())
-                        .addAllResumeOffsets(stored.resumeOffsets())
-                        .setAddedResumeOffset(Objects.requireNonNullElse(stored.addedResumeOffset(), 0L))
-                        .build())
-                .toList();
+        return topic.latest().settings().gaps();
     }
 
     private String config(TopicPlan topic, String name, String builtIn) {
