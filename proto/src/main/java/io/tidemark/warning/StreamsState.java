@@ -52,7 +52,7 @@ public final class StreamsState {
                                     ? " Restart every reader that keeps running during the restore, and those"
                                     : " Restart those")
                             + " that stop at a lost position: Kafka Streams with a global table, and consumers with"
-                            + " auto.offset.reset=none, such as those of Spark and Flink."));
+                            + " auto.offset.reset=none, such as those of Spark."));
         }
         return warnings;
     }

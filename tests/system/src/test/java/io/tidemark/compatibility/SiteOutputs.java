@@ -87,6 +87,8 @@ final class SiteOutputs {
                 "the mirror has a recovery point",
                 SingleNode.LIMIT,
                 () -> sites.target().get("/metrics").orElseThrow().contains("tidemark_mirror_recovery_point_seconds{"));
+        // An upgrade step: the feature level may not have risen before the failover.
+        sites.target().run("config set fork.offset.gap=100000");
         Outputs.addCommands(surface, sites.target(), TARGET_COMMANDS);
         Outputs.addCommands(surface, sites.source(), SOURCE_COMMANDS);
         addClients(surface, sites.source());

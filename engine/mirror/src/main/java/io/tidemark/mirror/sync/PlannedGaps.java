@@ -35,6 +35,7 @@ final class PlannedGaps {
             List<String> groups,
             long wallMs,
             MirrorPlan.Builder plan) {
+        requireSizes(image, mirror);
         List<String> topics = mirror.getTopicsList();
         List<String> skipping = new ArrayList<>();
         List<String> reusing = new ArrayList<>();
@@ -52,10 +53,8 @@ final class PlannedGaps {
                     + ", so that no new record takes the offset of a lost one.");
         }
         if (!reusing.isEmpty()) {
-            plan.addSteps("Give new records the offsets of lost ones in " + Names.first(reusing)
-                    + (hasDefaultGaps(image)
-                            ? ", as " + OffsetGaps.CONFIG + "=0 asks."
-                            : ", unless you first run `tidemark features upgrade`."));
+            plan.addSteps("Give new records the offsets of lost ones in " + Names.first(reusing) + ", as "
+                    + OffsetGaps.CONFIG + "=0 asks.");
         }
         // A partition that Streams creates again has no gap.
         List<String> missing =
@@ -74,6 +73,19 @@ final class PlannedGaps {
         if (!overrun.isEmpty()) {
             MirrorWarnings.add(plan, StreamsState.gapTooSmall("The source", overrun, List.of()));
         }
+    }
+
+    /** The remedy needs neither the source nor every node, unlike a rise of the level, and that would come without the source's traffic. */
+    private static void requireSizes(ClusterImage image, MirrorDescription mirror) {
+        List<String> unsized = copies(image, mirror).stream()
+                .filter(topic -> size(image, topic) == OffsetGaps.BY_TRAFFIC)
+                .map(TopicImage::name)
+                .toList();
+        Links.require(
+                unsized.isEmpty() || image.featureLevel() >= FeatureLevel.SAFE_DEFAULTS,
+                "until its upgrade is complete, this cluster cannot size the offset gap of " + Names.brief(unsized)
+                        + ", so readers could skip new records; run `tidemark config set " + OffsetGaps.CONFIG
+                        + "=100000` on it, or more if a partition can have lost more records, and repeat the failover");
     }
 
     /** The quorum adds a fixed size to the source's end in the copier's row, which can be older than the copier's status. */
@@ -121,14 +133,9 @@ final class PlannedGaps {
     }
 
     private static long size(ClusterImage image, TopicImage topic) {
-        long size = topic.state() == TopicState.TOPIC_STATE_MIRROR
+        return topic.state() == TopicState.TOPIC_STATE_MIRROR
                 ? TopicConfigs.of(image, topic.topicId()).offsetGap(topic.name())
                 : 0;
-        return hasDefaultGaps(image) ? size : Math.max(0, size);
-    }
-
-    private static boolean hasDefaultGaps(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
     }
 
     private static void warn(

@@ -6,9 +6,11 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionRecord;
@@ -89,9 +91,30 @@ class FailoverGapsTest {
                         .contains("Give new records the offsets of lost ones in orders, as fork.offset.gap=0 asks."))
                 .isEqualTo(size == 0);
         assertThat(plan.getWarningsList().stream()
-                        .anyMatch(
-                                text -> text.matches("Readers of orders .* Restart .*global table.*Spark and Flink.")))
+                        .anyMatch(text -> text.matches("Readers of orders .* Restart .*global table.*Spark.")))
                 .isEqualTo(size > 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100000, 100000", "0, 0"})
+    void belowTheLevelOfDefaultGapsAFailoverNeedsASize(String config, long size) {
+        east.create("orders", TopicStatus.getDefaultInstance());
+        topics.add("orders");
+        west.follow(east);
+        west.setFeatureLevel(FeatureLevel.SAFE_DEFAULTS - 1);
+
+        assertThatThrownBy(() -> plan(MIRROR_SWITCH_FAILOVER))
+                .isInstanceOf(LinkException.class)
+                .hasMessageContainingAll("gap of orders,", "`tidemark config set fork.offset.gap=100000`");
+        assertThat(plan(MIRROR_SWITCH_SWITCHOVER).getStepsList()).isNotEmpty();
+
+        west.apply(new ClusterCommand.AlterConfigs(
+                List.of(new ClusterCommand.ConfigChange(null, OffsetGaps.CONFIG, config))));
+        west.start(MIRROR_SWITCH_FAILOVER);
+        west.fork("orders", 7);
+
+        assertThat(OffsetGaps.count(west.topic("orders").status(), 0, 0, Long.MAX_VALUE))
+                .isEqualTo(34 * size);
     }
 
     @Test

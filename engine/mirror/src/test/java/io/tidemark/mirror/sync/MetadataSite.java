@@ -70,6 +70,19 @@ final class MetadataSite {
                 Tables.EMPTY);
     }
 
+    void setFeatureLevel(int level) {
+        image = new ClusterImage(
+                image.index(),
+                image.clusterId(),
+                image.brokers(),
+                image.topics(),
+                image.topicIds(),
+                image.clusterConfigs(),
+                image.nextProducerId(),
+                level,
+                image.tables());
+    }
+
     void apply(ClusterCommand command) {
         Decision decision =
                 ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, timeMs, 0));
