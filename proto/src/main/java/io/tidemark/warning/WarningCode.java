@@ -32,6 +32,8 @@ public enum WarningCode {
     ACCESS_OUTDATED(WARNING_SEVERITY_WARNING),
     /** The source accepts writes until this cluster can make it read-only. Stop or redirect its producers. */
     SOURCE_STILL_WRITABLE(WARNING_SEVERITY_WARNING),
+    /** The clients that the message names do not find this cluster by themselves, and may only seem idle. Restart them. */
+    CLIENTS_NEED_RESTART(WARNING_SEVERITY_INFO),
 
     // ## Transactions in a switch
     /**

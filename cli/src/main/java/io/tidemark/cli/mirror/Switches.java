@@ -121,7 +121,7 @@ final class Switches {
                                     + (movesAll(after.getLink().getSpec())
                                             ? ""
                                             : ", unless clients of other topics use it")
-                                    + ". Running producers and consumers follow it.")
+                                    + ". Running producers and consumers follow it, except those that the plan names.")
                     + (after.getLink().getSourceFenced()
                             ? ""
                             : "\nThe old source is not fenced: keep producers away from it. It may still accept writes.");

@@ -279,6 +279,12 @@ public final class SwitchDecision {
                                 : "")));
         warn(WarningCode.SOURCE_STILL_WRITABLE.of(
                 "Producers that still reach the source can write there until it is read-only. Redirect or stop them."));
+        warn(
+                WarningCode.CLIENTS_NEED_RESTART.of(
+                        link.getSpec().getRedirectClients()
+                                ? "If the source is down, restart the clients that do not return to the bootstrap name: kcat, and Kafka's Java"
+                                        + " client before 4.0, as in Spark and Flink."
+                                : "The mirror does not redirect clients. Restart producers and consumers with this cluster's addresses."));
         AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(this::warn);
     }
 

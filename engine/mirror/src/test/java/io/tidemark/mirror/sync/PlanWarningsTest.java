@@ -14,10 +14,13 @@ import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.warning.WarningCode;
 import io.tidemark.warning.Warnings;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order, codes and subjects of a switch's warnings. */
 class PlanWarningsTest {
@@ -46,10 +49,26 @@ class PlanWarningsTest {
                         "TRANSACTION_COPY_BEHIND",
                         "STREAMS_STATE_STALE",
                         "SOURCE_STILL_WRITABLE",
-                        "EXTERNAL_STATE_STALE");
+                        "EXTERNAL_STATE_STALE",
+                        "CLIENTS_NEED_RESTART");
         assertThat(plan.getWarnings(0)).contains("in the last 16000 ms", "2026-01-31T11:59:44Z");
         assertThat(plan.getFindings(2).getSubjectsList()).containsExactly("t-0");
         assertThat(plan.getWarningsList()).isEqualTo(Warnings.messages(plan.getFindingsList()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, 'kcat, and Kafka''s Java client before 4.0, as in Spark and Flink'",
+        "false, Restart producers and consumers"
+    })
+    void aFailoverNamesTheClientsThatNeedARestart(boolean redirects, String clients) {
+        MirrorDescription.Builder mirror = mirror();
+        mirror.getLinkBuilder().getSpecBuilder().setRedirectClients(redirects);
+
+        assertThat(decide(MIRROR_SWITCH_FAILOVER, mirror).plan().getFindingsList())
+                .filteredOn(WarningCode.CLIENTS_NEED_RESTART::isCodeOf)
+                .singleElement()
+                .satisfies(warning -> assertThat(warning.getMessage()).contains(clients));
     }
 
     @Test
