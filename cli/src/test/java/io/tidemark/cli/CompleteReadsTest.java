@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code consume} leaves out no record without reporting it. */
 @Tag("ci")
@@ -42,7 +43,9 @@ class CompleteReadsTest {
         "committed, true, --from earliest, before open after",
         "aborted, false, --from earliest, before after",
         "last, true, --last 1, after",
-        "offset, true, --from 2, after"
+        "offset, true, --from 2, after",
+        "range, true, --from 1 --before 2, open",
+        "abortedRange, false, --before 2, before"
     })
     void waitsForATransactionThatWasOpenAtItsStart(String topic, boolean commits, String start, String expected) {
         try (TransactionalProducer open = holdBack(topic)) {
@@ -79,7 +82,8 @@ class CompleteReadsTest {
     @Test
     void doesNotWaitForRecordsThatItWouldNotPrint() {
         try (TransactionalProducer open = holdBack("enough")) {
-            for (String options : new String[] {"--max 1", "--from latest", "--isolation-level read_uncommitted"}) {
+            for (String options :
+                    new String[] {"--max 1", "--before 1", "--from latest", "--isolation-level read_uncommitted"}) {
                 CommandRun run = run("consume enough " + options);
 
                 assertThat(run.exitCode()).isZero();
@@ -87,6 +91,16 @@ class CompleteReadsTest {
             }
             open.abort();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"-1", "2 --follow", "2 --group g", "2 --share g", "2 --last 1", "2 --repo r", "2 --retracted r"})
+    void refusesAnEndThatItWouldIgnore(String options) {
+        CommandRun run = run("consume any --before " + options);
+
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err()).containsPattern("--before (cannot|must)");
     }
 
     @Test

@@ -35,6 +35,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -83,6 +84,9 @@ public final class Consume implements Callable<Integer> {
                     "Where to start. A time, such as 2026-01-31T12:00Z or -1h, selects the first record at or after it"
                             + " and is UTC unless it has an offset. Default: earliest.")
     private @Nullable String from;
+
+    @Option(names = "--before", paramLabel = "OFFSET", description = "Stop before this offset in each partition.")
+    private @Nullable Long before;
 
     @Option(names = "--last", paramLabel = "N", description = "Start at the last N records of each partition.")
     private @Nullable Integer last;
@@ -171,6 +175,7 @@ public final class Consume implements Callable<Integer> {
     public Integer call() throws IOException {
         Position start = Position.parse("--from", from == null ? "earliest" : from);
         checkLast();
+        checkBefore();
         decoder = registry.decoder();
         if (maxRecords < 0) {
             throw CommandException.usage("--max must not be negative");
@@ -234,7 +239,9 @@ public final class Consume implements Callable<Integer> {
     /** The ends of everything that is written, including open transactions. */
     private Map<TopicPartition, Long> writtenEnds(List<TopicPartition> partitions) {
         try (Consumer all = session.clients().consumer(config(Map.of()).with("isolation.level", "read_uncommitted"))) {
-            return all.endOffsets(partitions);
+            Map<TopicPartition, Long> ends = new HashMap<>(all.endOffsets(partitions));
+            ends.replaceAll((each, end) -> before == null ? end : Math.min(end, before));
+            return ends;
         }
     }
 
@@ -243,6 +250,17 @@ public final class Consume implements Callable<Integer> {
         return isolation == null
                 ? config
                 : config.with("isolation.level", isolation.name().toLowerCase(Locale.ROOT));
+    }
+
+    private void checkBefore() {
+        if (before != null
+                && (follow || Stream.of(last, group, share, retracted, backup).anyMatch(Objects::nonNull))) {
+            throw CommandException.usage(
+                    "--before cannot be combined with --last, --follow, --group, --share, --retracted or --repo");
+        }
+        if (before != null && before < 0) {
+            throw CommandException.usage("--before must not be negative");
+        }
     }
 
     private void checkLast() {
