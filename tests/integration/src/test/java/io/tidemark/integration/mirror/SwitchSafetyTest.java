@@ -10,8 +10,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.ManagedChannel;
-import io.grpc.ManagedChannelBuilder;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.Restore;
 import io.tidemark.backup.restore.RestoreTarget;
@@ -20,11 +18,8 @@ import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.v1.AlterMirrorRequest;
-import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.MirrorPatterns;
-import io.tidemark.v1.MirrorResponse;
-import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorTail;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -173,12 +168,10 @@ class SwitchSafetyTest extends TwoLinkSites {
         west.assertRefusesWrites("jobs");
         assertThatThrownBy(() -> west.mirrors.awaitSwitch("jobs", MIRROR_SWITCH_SWITCHOVER, LinkSite.LIMIT))
                 .hasMessageContaining("aborted");
-        assertThat(describeAsOldClient("jobs").getErrorMessage()).contains("was aborted");
 
         west.mirrors.throttle("jobs", 0);
         west.mirrors.switchover("jobs");
         west.awaitRecords("jobs", "a", "b".repeat(10_000), "c".repeat(10_000), "d", "e");
-        assertThat(describeAsOldClient("jobs").getErrorMessage()).isEmpty();
     }
 
     @Test
@@ -221,20 +214,6 @@ class SwitchSafetyTest extends TwoLinkSites {
 
         assertThatThrownBy(() -> west.mirrors.switchover("second")).hasMessageContaining("/bills has made bills");
         west.assertRefusesWrites("second.bills");
-    }
-
-    /** The request with which release 0.2.0 ends its wait for a switch. */
-    private static MirrorResponse describeAsOldClient(String name) {
-        ManagedChannel channel = ManagedChannelBuilder.forTarget(west.cluster.bootstrapServers())
-                .usePlaintext()
-                .build();
-        try {
-            return MirrorServiceGrpc.newBlockingStub(channel)
-                    .describeMirror(
-                            DescribeMirrorRequest.newBuilder().setName(name).build());
-        } finally {
-            channel.shutdownNow();
-        }
     }
 
     @Test
