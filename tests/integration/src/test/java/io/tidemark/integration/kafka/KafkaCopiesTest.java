@@ -20,6 +20,8 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.integration.mirror.KafkaBroker;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.OffsetGap;
+import io.tidemark.wire.OffsetGaps;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +77,7 @@ class KafkaCopiesTest {
             write(source.kafkaBootstrap(), "restored");
             awaitEnds(source);
             restore(source);
+            skipGaps(admin, "restored");
             write(source.kafkaBootstrap(), "tidemark");
             write(kafka.address(), "kafka");
             write(kafka.address(), "chained");
@@ -84,11 +87,23 @@ class KafkaCopiesTest {
             link(target, "kafka://" + source.kafkaBootstrap(), "chained");
             awaitEnds(target);
             Stream.of("tidemark", "kafka", "chained").forEach(admin.mirrors()::failover);
+            // The source of the other link has responded, and has lost nothing.
+            Stream.of("kafka", "chained").forEach(prefix -> skipGaps(admin, prefix));
         }
-        // Most logs now end in an offset gap too.
-        try (Consumer consumer = Consumer.create(target.clientConfig())) {
-            ENDS.putAll(consumer.endOffsets(List.copyOf(ENDS.keySet())));
-        }
+        awaitEnds(target);
+    }
+
+    /** These logs end in an offset gap of an estimated size. */
+    private static void skipGaps(Admin admin, String prefix) {
+        END_OFFSETS.forEach((ending, end) -> eventually(() -> {
+            List<OffsetGap> gaps = admin.describeTopics(List.of(prefix + ending))
+                    .get(0)
+                    .getStatus()
+                    .getGapsList();
+            long resumeOffset = OffsetGaps.after(gaps, 0, end);
+            assertThat(resumeOffset - end).isBetween(10_000L, 99_999L);
+            ENDS.put(new TopicPartition(prefix + ending, 0), resumeOffset);
+        }));
     }
 
     @AfterAll
@@ -193,8 +208,7 @@ class KafkaCopiesTest {
 
     private static void awaitEnds(EmbeddedCluster cluster) {
         try (Consumer consumer = Consumer.create(cluster.clientConfig())) {
-            eventually(() -> assertThat(consumer.endOffsets(ENDS.keySet()))
-                    .allSatisfy((partition, end) -> assertThat(end).isGreaterThanOrEqualTo(ENDS.get(partition))));
+            eventually(() -> assertThat(consumer.endOffsets(ENDS.keySet())).isEqualTo(ENDS));
         }
     }
 

@@ -198,11 +198,11 @@ class ExtremesTest {
                 TARGET.start("longest", MirrorSwitch.MIRROR_SWITCH_FAILBACK);
                 TARGET.mirrors.awaitSwitch("longest", MirrorSwitch.MIRROR_SWITCH_FAILBACK, LinkSite.LIMIT);
             }
-            SOURCE.awaitRecords(topic, "copied", "new");
+            SOURCE.awaitRecordsAndGaps(topic, "copied", "new");
             assertThat(SOURCE.topics(".diverged.")).hasSize(1);
 
             restore(topic, RestoreOptions.defaults().with(RestoreOptions.Flag.REPLACE));
-            TARGET.awaitRecords(topic, "copied", "new");
+            TARGET.awaitRecordsAndGaps(topic, "copied", "new");
             assertThat(TARGET.topics(".replaced-")).hasSize(1);
         } finally {
             clear(SOURCE);

@@ -72,7 +72,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
             assertThat(link.getTailsList()).containsExactly(tail);
             assertThat(link.getFullCopiesList()).isEmpty();
 
-            east.awaitRecords("orders", "a", "b", "w1", "w2", "w3");
+            east.awaitRecordsAndGaps("orders", "a", "b", "w1", "w2", "w3");
             assertThat(east.topic("orders").getTopicId()).isEqualTo(id);
             assertThatThrownBy(() -> consumer.poll(LinkSite.LIMIT)).hasMessageContaining("from offset 2");
             consumer.seek(partition, 2);
@@ -86,7 +86,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
         east.mirrors.switchover("orders");
         assertThat(east.committed("orders", "orders")).isEqualTo(3);
         east.write("orders", "e3");
-        west.awaitRecords("orders", "a", "b", "w1", "w2", "w3", "e3");
+        west.awaitRecordsAndGaps("orders", "a", "b", "w1", "w2", "w3", "e3");
     }
 
     @Test
@@ -105,7 +105,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
             });
             failOver("fees", "w1", "w2", "w3");
             assertThat(west.failBackIncrementally("fees").getFullCopiesList()).isEmpty();
-            east.awaitRecords("fees", "a", "b", "w1", "w2", "w3");
+            east.awaitRecordsAndGaps("fees", "a", "b", "w1", "w2", "w3");
             eventually(() -> {
                 poll.run();
                 assertThat(read).contains("w3");
@@ -214,7 +214,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
         failOver("carts", "w");
 
         west.failBackIncrementally("carts");
-        east.awaitRecords("carts", "a", "b", "w");
+        east.awaitRecordsAndGaps("carts", "a", "b", "w");
         east.awaitRecords("carts.diverged.1", "x", "y", "z");
     }
 
@@ -252,7 +252,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
         west.startStoppedNodes();
 
         assertThat(west.failBackIncrementally("logs").getFullCopiesList()).isEmpty();
-        east.awaitRecords("logs", "a", "b", "w");
+        east.awaitRecordsAndGaps("logs", "a", "b", "w");
         assertTail(east, "logs.diverged.1", tail);
         assertThat(east.topics("logs")).containsExactlyInAnyOrder("logs", "logs.diverged.1");
     }
@@ -266,11 +266,11 @@ class IncrementalFailbackTest extends TwoLinkSites {
             three.cluster.stop(away);
             failOver("pay", "w1", "w2", "w3");
             assertThat(west.failBackIncrementally("pay").getFullCopiesList()).isEmpty();
-            three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
+            three.awaitRecordsAndGaps("pay", "a", "b", "w1", "w2", "w3");
 
             three.startStoppedNodes();
             awaitLeader(three, "pay", away);
-            three.awaitRecords("pay", "a", "b", "w1", "w2", "w3");
+            three.awaitRecordsAndGaps("pay", "a", "b", "w1", "w2", "w3");
             assertTail(three, "pay.diverged.1", "e1", "e2");
         }
     }
@@ -284,7 +284,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
             three.cluster.stop(away);
             failOver("tax", "w1", "w2", "w3");
             assertThat(west.failBackIncrementally("tax").getFullCopiesList()).isEmpty();
-            three.awaitRecords("tax", "a", "b", "w1", "w2", "w3");
+            three.awaitRecordsAndGaps("tax", "a", "b", "w1", "w2", "w3");
             eventually(() -> three.mirrors.switchover("tax"));
             west.pause("tax");
             three.write("tax", "e3");
@@ -293,7 +293,7 @@ class IncrementalFailbackTest extends TwoLinkSites {
 
             three.startStoppedNodes();
             awaitLeader(three, "tax", away);
-            three.awaitRecords("tax", "a", "b", "w1", "w2", "w3", "w4");
+            three.awaitRecordsAndGaps("tax", "a", "b", "w1", "w2", "w3", "w4");
         }
     }
 

@@ -65,7 +65,7 @@ class KafkaConfigCopiesTest {
     }
 
     private static void assertHasTheConfigs(LinkSite site) {
-        site.awaitRecords("orders", "one");
+        site.awaitRecordsAndGaps("orders", "one");
         assertThat(site.topic("orders").getConfigsMap())
                 .containsAllEntriesOf(CONFIGS)
                 .containsEntry("flush.messages", "1");

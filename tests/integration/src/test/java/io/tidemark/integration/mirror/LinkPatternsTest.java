@@ -69,8 +69,8 @@ class LinkPatternsTest extends TwoLinkSites {
         west.assertRefusesWrites("orders");
         east.write("orders", "d");
         east.commit("orders", "orders", 4);
-        east.awaitRecords("orders", "a", "b", "c", "d");
-        west.awaitRecords("orders", "a", "b", "c", "d");
+        east.awaitRecordsAndGaps("orders", "a", "b", "c", "d");
+        west.awaitRecordsAndGaps("orders", "a", "b", "c", "d");
         west.awaitCommitted("orders", "orders", 4);
         assertThat(west.topics("orders")).containsExactly("orders");
     }

@@ -27,6 +27,8 @@ import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.OffsetGaps;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,6 +39,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /** One in-process cluster of a mirror test, with its clients. Records go to partition 0. */
@@ -104,22 +107,30 @@ final class LinkSite implements AutoCloseable {
         return new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8);
     }
 
-    /** Waits until the topic holds exactly these values, from offset 0 and apart from its gaps. */
+    /** Waits until the topic holds exactly these values, at the offsets from 0 on. */
     void awaitRecords(String topic, String... values) {
+        awaitRecords(topic, count -> count, values);
+    }
+
+    /** The same for a topic that has every offset gap of its status, and no other. */
+    void awaitRecordsAndGaps(String topic, String... values) {
+        awaitRecords(topic, count -> offsetOf(topic, count), values);
+    }
+
+    private void awaitRecords(String topic, LongUnaryOperator offsetAfter, String... values) {
         TopicPartition partition = new TopicPartition(topic, 0);
         eventually(() -> topic(topic));
         try (Consumer consumer = Consumer.create(cluster.clientConfig())) {
-            // A stopped copy lists the gaps of its source, but does not have them.
-            eventually(() -> assertThat(consumer.endOffsets(List.of(partition)).get(partition))
-                    .isIn((long) values.length, offsetOf(topic, values.length)));
+            eventually(() -> assertThat(consumer.endOffsets(List.of(partition)))
+                    .containsEntry(partition, offsetAfter.applyAsLong(values.length)));
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
-            List<String> read = new ArrayList<>();
+            List<ConsumerRecord> read = new ArrayList<>();
             eventually(() -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(text(record)));
+                consumer.poll(Duration.ofMillis(100)).forEach(read::add);
                 assertThat(read).hasSameSizeAs(values);
             });
-            assertThat(read).containsExactly(values);
+            assertThat(read).map(LinkSite::text).containsExactly(values);
         }
     }
 
@@ -161,13 +172,20 @@ final class LinkSite implements AutoCloseable {
                 group, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(offsetOf(topic, offset))));
     }
 
+    /** A group of a writable topic must have passed the gap that follows its last record. */
     long committed(String group, String topic) {
-        return groups.describeGroup(group).getOffsetsList().stream()
-                .filter(each -> each.getTopic().equals(topic))
-                .mapToLong(each -> each.getOffset()
-                        - OffsetGaps.count(topic(topic).getStatus(), each.getPartition(), 0, each.getOffset()))
-                .findFirst()
-                .orElse(-1);
+        for (var each : groups.describeGroup(group).getOffsetsList()) {
+            if (each.getTopic().equals(topic)) {
+                TopicStatus status = topic(topic).getStatus();
+                long offset = each.getOffset();
+                if (status.getState() == TopicState.TOPIC_STATE_UNSPECIFIED
+                        || status.getState() == TopicState.TOPIC_STATE_WRITABLE) {
+                    assertThat(offset).isEqualTo(OffsetGaps.after(status.getGapsList(), each.getPartition(), offset));
+                }
+                return offset - OffsetGaps.count(status, each.getPartition(), 0, offset);
+            }
+        }
+        return -1;
     }
 
     void awaitCommitted(String group, String topic, long offset) {

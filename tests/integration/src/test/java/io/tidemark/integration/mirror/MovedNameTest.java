@@ -36,7 +36,7 @@ class MovedNameTest {
 
             awaitFenced(east, west);
             west.mirrors.failback("orders");
-            east.awaitRecords("orders", "a", "b");
+            east.awaitRecordsAndGaps("orders", "a", "b");
         }
     }
 

@@ -203,7 +203,7 @@ class RollbackTest {
                     .contains("truncated"));
             target.awaitRecords("lost-longer", "a", "b", "c");
             restore(target, backUp(middle), "after");
-            target.awaitRecords("after", "a", "x", "y", "z");
+            target.awaitRecordsAndGaps("after", "a", "x", "y", "z");
         }
     }
 

@@ -82,7 +82,7 @@ class SwitchFaultsTest {
 
         startAndKillCoordinator("orders", MIRROR_SWITCH_FAILBACK);
         west.mirrors.awaitSwitch("orders", LinkSite.LIMIT);
-        east.awaitRecords("orders", "a", "b");
+        east.awaitRecordsAndGaps("orders", "a", "b");
         east.awaitRecords("orders.diverged.1", "a", "tail");
         assertThat(east.topics("orders")).hasSize(2);
     }
