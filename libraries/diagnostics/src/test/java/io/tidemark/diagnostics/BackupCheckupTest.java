@@ -48,6 +48,16 @@ class BackupCheckupTest {
     }
 
     @Test
+    void anErasureThatIsPendingForMoreThanTwoDaysIsReported() {
+        long twoDaysAgo = 10_000 - Duration.ofDays(2).toMillis();
+
+        assertThat(codes(until(9_000).addPendingErasuresMs(twoDaysAgo)))
+                .doesNotContain(FindingCode.TOPIC_ERASURE_PENDING);
+        assertThat(codes(until(9_000).addPendingErasuresMs(twoDaysAgo - 1)))
+                .contains(FindingCode.TOPIC_ERASURE_PENDING);
+    }
+
+    @Test
     void everyCopyThatLacksARetractionIsReported() {
         FindingCode lacks = FindingCode.TOPIC_COPY_LACKS_RETRACTION;
         BackupLocation.Builder older = BackupLocation.newBuilder().setRestorableUntilMs(9_100);

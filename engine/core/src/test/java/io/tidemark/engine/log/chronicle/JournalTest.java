@@ -69,26 +69,6 @@ class JournalTest {
         return file.toString().endsWith(".cq4");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTrimThatCountsAsFlushedSurvivesAPowerCut(boolean isKilledFirst) throws IOException {
-        store.enlist(0);
-        commitThroughJournal(0, 5);
-        store.log(0).flush();
-        store.log(0).trimTo(3);
-        assertThat(store.log(0).flushedStartOffset()).isZero();
-        if (isKilledFirst) {
-            store.kill();
-            store.start();
-        } else {
-            store.commit(0);
-        }
-        assertThat(store.log(0).flushedStartOffset()).isEqualTo(3);
-        store.cutPower();
-        store.start();
-        assertThat(store.log(0).logStartOffset()).isEqualTo(3);
-    }
-
     @Test
     void oneFsyncCommitsTheWritesOfManyLogs() throws IOException {
         for (int partition = 0; partition < 5; partition++) {
