@@ -85,8 +85,10 @@ class ErasedPlacesTest {
     @Test
     void aPruneRemovesATombstonedValueOfAQuietTopic() {
         String repo = " --repo " + directory;
-        site.run(0, "topic create quiet --partitions 1 --config cleanup.policy=compact --config segment.ms=200"
- + " --config min.cleanable.dirty.ratio=0.01");
+        site.run(
+                0,
+                "topic create quiet --partitions 1 --config cleanup.policy=compact --config segment.ms=200"
+                        + " --config min.cleanable.dirty.ratio=0.01");
         write("quiet", "ann", "v-tombstoned");
         write("quiet", "bob", "v-kept");
         site.run(0, "backup run --topic quiet" + repo);

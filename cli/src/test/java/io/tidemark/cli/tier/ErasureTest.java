@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.tier;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -159,7 +160,7 @@ class ErasureTest {
                     0,
                     "backup restore --yes --rename plain=plain2 --rename table=table2 --rename tiered=tiered2" + repo);
             for (String topic : TOPICS) {
-                List<String> kept = before.get(topic);
+                List<String> kept = requireNonNull(before.get(topic));
                 assertThat(site.read(topic + "2")).isEqualTo(kept);
                 assertThat(site.read(topic)).startsWith(kept.toArray(String[]::new));
                 assertThat(standby.read(topic)).startsWith(kept.toArray(String[]::new));

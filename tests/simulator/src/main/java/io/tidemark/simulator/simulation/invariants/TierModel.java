@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.simulator.simulation.invariants;
 
-import io.tidemark.metadata.image.Uuids;
-import io.tidemark.metadata.image.Retractions;
-import java.util.stream.Stream;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.tier.Head;
 import io.tidemark.engine.tier.Heartbeat;
@@ -12,11 +9,12 @@ import io.tidemark.engine.tier.TierException;
 import io.tidemark.engine.tier.TierKey;
 import io.tidemark.engine.tier.TierTree;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.Tiers;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
@@ -35,6 +33,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The invariants of tiered storage: a row lists every offset from its start to its end, in objects that exist; those are committed
