@@ -41,6 +41,10 @@ record ReversalCheck(SortedMap<String, String> causes, boolean lasting) {
     private static final long PATIENCE_MS = 15_000;
 
     private static final long POLL_MS = 50;
+
+    /** A longer description is asked for less often, since it takes CPU time from the copying. */
+    private static final int PARTITIONS_PER_MS = 20;
+
     private static final int LINES_MAX = 20;
     private static final int LINE_MAX_CHARS = 600;
 
@@ -49,6 +53,7 @@ record ReversalCheck(SortedMap<String, String> causes, boolean lasting) {
         MirrorDescription seen =
                 MirrorDescription.newBuilder().setLink(reversed).build();
         int fewest = Integer.MAX_VALUE;
+        long mostCopying = 0;
         long deadlineMs = 0;
         while (true) {
             try {
@@ -65,14 +70,19 @@ record ReversalCheck(SortedMap<String, String> causes, boolean lasting) {
             Links.require(!Thread.currentThread().isInterrupted(), "the broker is shutting down");
             ReversalCheck check = of(target.image(), link, seen);
             long nowMs = target.broker().clock().monotonicMs();
-            if (check.causes.size() < fewest) {
-                fewest = check.causes.size();
+            // The partitions of large topics start side by side, so those topics all finish late.
+            long copying = seen.getPartitionsList().stream()
+                    .filter(partition -> partition.getState() == MIRROR_PARTITION_STATE_COPYING)
+                    .count();
+            if (check.causes.size() < fewest || copying > mostCopying) {
+                fewest = Math.min(fewest, check.causes.size());
+                mostCopying = Math.max(mostCopying, copying);
                 deadlineMs = nowMs + PATIENCE_MS;
             }
             if (check.lasting || nowMs >= deadlineMs) {
                 return check.lines();
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS + seen.getPartitionsCount() / PARTITIONS_PER_MS));
         }
     }
 

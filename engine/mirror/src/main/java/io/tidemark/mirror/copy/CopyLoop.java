@@ -21,6 +21,9 @@ public final class CopyLoop {
     private static final int ROWS_MAX = 250;
     private static final int LOCAL_READS_MAX = 16;
 
+    /** A quarter of a shard's request queue, which clients share. Imports without batches count too. */
+    private static final int IMPORTS_MAX = 1_024;
+
     private final CopyPorts ports;
     private final CopyLimits limits;
     private final Clock clock;
@@ -30,6 +33,7 @@ public final class CopyLoop {
     private final Map<String, LinkCopier> links = new LinkedHashMap<>();
 
     private long importingBytes;
+    private int imports;
     private int localReads;
     private boolean storing;
 
@@ -109,12 +113,15 @@ public final class CopyLoop {
     }
 
     private void importNext(PartitionCopier copier, long nowMs) {
-        ImportRequest request = importingBytes < limits.importingBytes() ? copier.pollImport(nowMs) : null;
+        boolean hasRoom = imports < IMPORTS_MAX && importingBytes < limits.importingBytes();
+        ImportRequest request = hasRoom ? copier.pollImport(nowMs) : null;
         if (request != null) {
+            imports++;
             importingBytes += request.getBatches().size();
             ports.importBatches(
                     request,
                     response -> ports.post(() -> {
+                        imports--;
                         importingBytes -= request.getBatches().size();
                         copier.onImported(request, response);
                     }));

@@ -52,12 +52,14 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     long roundTripMs = 2;
     double importLoss;
     long cutMs = -1;
+    int mostImportsInFlight;
 
     private final Random random = new Random(1);
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
     final Map<Integer, MirrorPartitionRecord> rows = new HashMap<>();
     private CopyLoop loop = new CopyLoop(this, LIMITS, this);
     private int leaderEpoch;
+    private int importsInFlight;
     private long nowMs;
 
     List<SkippedOffsets> skipped = List.of();
@@ -179,6 +181,8 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     @Override
     public void importBatches(ImportRequest request, Consumer<ImportResponse> done) {
         ModelLog log = targets.get(request.getPartition());
+        mostImportsInFlight = Math.max(mostImportsInFlight, ++importsInFlight);
+        after(1, () -> importsInFlight--);
         if (random.nextDouble() >= importLoss) {
             after(1, () -> done.accept(log.write(request)));
             return;
