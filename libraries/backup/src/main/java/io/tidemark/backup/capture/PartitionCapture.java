@@ -400,6 +400,8 @@ public final class PartitionCapture {
                 .forEach(gap -> pending.onEvent(gap.affected().lastMs() + 1));
         if (lag() == 0 && TimelineDraft.isBaseOutgrown(timeline, records.compactedEndOffset(), nowMs)) {
             startTimeline(0, logStartOffset(), nowMs, 0);
+            // The run's last point must not need the old copy.
+            pending.onEvent(timeline.fromMs());
         }
     }
 

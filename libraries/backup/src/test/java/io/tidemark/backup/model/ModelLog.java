@@ -28,6 +28,7 @@ public final class ModelLog {
     private final List<ArrivedBatch> batches = new ArrayList<>();
     private long startOffset;
     private long endOffset;
+    private final Map<Long, Integer> emptyReads = new HashMap<>();
     private long compactedEndOffset;
     private int leaderEpoch;
     private final Map<Integer, Long> epochEnds = new HashMap<>();
@@ -120,6 +121,11 @@ public final class ModelLog {
         }
     }
 
+    /** As a broker that does not tell how far it has compacted. */
+    public void forgetCompaction() {
+        compactedEndOffset = 0;
+    }
+
     /** Changes the log once, in the middle of a backup. */
     public void beforeReadAt(long offset, Runnable change) {
         beforeReads.put(offset, change);
@@ -177,6 +183,10 @@ public final class ModelLog {
                 .filter(each -> RecordBatch.endOffset(each.batch()) > position.offset())
                 .toList();
         List<ArrivedBatch> served = rest.subList(0, Math.min(3, rest.size()));
+        // A new base copy serves only the times after its predecessor, so its reader waits for the clock.
+        if (compactedEndOffset > 0 && rest.isEmpty() && emptyReads.merge(source.nowMs(), 1, Integer::sum) > 1) {
+            source.advance(1);
+        }
         boolean sparse = served.stream()
                 .anyMatch(each -> RecordBatch.count(each.batch()) == 0 && !BatchSubset.isVacancy(each.batch()));
         long completeMs = served.size() == rest.size()

@@ -85,6 +85,8 @@ class GoldenRepositoryTest {
             users.append("a", "1");
             users.append("a", "2");
             users.compact(false);
+            // The golden history has a single base copy.
+            users.forgetCompaction();
             source.backUp(store, ModelSource.QUICK.withPassphrase(passphrase).withCompression(compression));
         }
         Prune.run(Repository.open(store, passphrase), startMs + 10, Duration.ofHours(1));

@@ -157,12 +157,16 @@ class BackupTest {
         users.append("a", "2");
         users.append("a", "3");
         users.compact(false);
+        long compactedMs = source.nowMs();
 
-        source.backUp(store);
+        long lastMs = source.backUp(store).lastRestorableMs();
 
-        assertThat(Stored.batches(store, "users", source.nowMs()))
+        assertThat(Stored.batches(store, "users", compactedMs))
                 .map(each -> RecordBatch.baseOffset(each.batch()))
                 .containsExactly(0L, 1L, 2L);
+        assertThat(Stored.batches(store, "users", lastMs))
+                .as("the new base copy")
+                .isEqualTo(users.batches());
         assertThat(ModelLog.table(Stored.batches(store, "users", firstMs))).containsEntry("a", "1");
         assertThat(Stored.catalog(store).windows()).noneMatch(window -> window.contains(firstMs + 1));
     }
