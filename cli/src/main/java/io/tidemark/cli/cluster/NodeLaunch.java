@@ -20,7 +20,7 @@ public final class NodeLaunch {
     /** A process that takes no settings from the environment, and appends its output to {@code log}. */
     public static ProcessBuilder process(List<String> command, Path directory, Path log) {
         ProcessBuilder builder = new ProcessBuilder(command);
-        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_"));
+        builder.environment().keySet().removeIf(name -> name.startsWith("TIDEMARK_") || name.startsWith("KAFKA_"));
         builder.environment().put("MALLOC_ARENA_MAX", "2");
         return builder.directory(directory.toFile())
                 .redirectErrorStream(true)

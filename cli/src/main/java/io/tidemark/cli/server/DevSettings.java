@@ -62,11 +62,16 @@ final class DevSettings {
                 defaults.put(ADVERTISED, "localhost:" + address.port());
             }
         }
+        for (String variable : environment.keySet()) {
+            String key = NodeConfig.keyOf(variable).orElse("");
+            defaults.remove(key);
+            if (FIXED.contains(key)) {
+                this.environment.remove(variable);
+            }
+        }
         for (NodeConfig.Key key : NodeConfig.keys()) {
-            if (FIXED.contains(key.name())) {
-                this.environment.remove(key.variable());
-            } else if (defaults.containsKey(key.name())) {
-                this.environment.putIfAbsent(key.variable(), defaults.get(key.name()));
+            if (defaults.containsKey(key.name())) {
+                this.environment.put(key.variable(), defaults.get(key.name()));
             }
         }
     }

@@ -45,7 +45,7 @@ public final class Settings {
     /** Declares what to do instead of setting these names. A name that ends in a dot is a prefix. The first match wins. */
     public void hint(String advice, String... names) {
         for (String name : names) {
-            hints.put(name, advice);
+            hints.putIfAbsent(name, advice);
         }
     }
 

@@ -5,11 +5,11 @@ import io.tidemark.config.Setting;
 import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.broker.config.ConfigSources;
 import io.tidemark.engine.broker.config.ConfigType;
-import io.tidemark.engine.broker.config.IgnoredVariables;
 import io.tidemark.engine.broker.config.InvalidConfig;
 import io.tidemark.engine.broker.config.ListenerAddress;
 import io.tidemark.engine.broker.config.ListenerOverrides;
 import io.tidemark.engine.broker.config.NodeValues;
+import io.tidemark.engine.broker.config.Variables;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.replication.ReplicationConfig;
@@ -135,9 +135,14 @@ public final class NodeConfig {
         }
     }
 
-    /** Warnings about variables that resemble a setting but are none, such as a misspelled one or one of Kafka's. */
+    /** Warnings about variables that resemble a setting but are none. */
     public static List<String> ignoredVariables(Map<String, String> environment) {
-        return IgnoredVariables.in(environment);
+        return Variables.misspelled(environment);
+    }
+
+    /** The key that an environment variable sets, if any. */
+    public static Optional<String> keyOf(String variable) {
+        return Variables.keyOf(variable);
     }
 
     private void check() throws ConfigException, InvalidConfig {

@@ -94,7 +94,7 @@ class SharedConfigTest {
     void variablesThatOnlyResembleASettingAreReported() {
         Map<String, String> environment = Map.of(
                 "TIDEMARK_ADVERTISED_LISTENER", "a:1",
-                "KAFKA_CFG_NUM_PARTITIONS", "3",
+                "KAFKA_CFG_NUM_PARTITION", "3",
                 "KAFKA_NODE_ID", "1",
                 "TIDEMARK_NODE_ID", "1",
                 "TIDEMARK_KAFKA_LISTENER", ":9095",
@@ -103,7 +103,7 @@ class SharedConfigTest {
 
         assertThat(NodeConfig.ignoredVariables(environment))
                 .containsExactly(
-                        "the variable KAFKA_CFG_NUM_PARTITIONS has no effect; did you mean TIDEMARK_NUM_PARTITIONS?",
+                        "the variable KAFKA_CFG_NUM_PARTITION has no effect; did you mean TIDEMARK_NUM_PARTITIONS?",
                         "the variable TIDEMARK_ADVERTISED_LISTENER has no effect; did you mean"
                                 + " TIDEMARK_ADVERTISED_LISTENERS?");
     }

@@ -11,12 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Merges a node's file, environment and overrides, and reports all their problems together. */
 public final class ConfigSources {
     private static final int PROBLEMS_SHOWN_MAX = 100;
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}]+}");
 
     private final Map<String, String> values = new TreeMap<>();
     private final Map<String, String> origins = new TreeMap<>();
@@ -32,18 +34,11 @@ public final class ConfigSources {
         if (file != null) {
             sources.add(read(file), file.toString());
         }
-        for (Setting<?> setting : ConfigKey.ALL.all()) {
-            String value = environment.get(ConfigKey.variable(setting));
-            if (value != null) {
-                sources.add(Map.of(setting.name(), value), ConfigKey.variable(setting));
-            }
-        }
-        new TreeMap<>(environment).forEach((variable, value) -> {
-            String key = ListenerOverrides.keyOf(variable);
-            if (key != null) {
-                sources.add(Map.of(key, value), variable);
-            }
-        });
+        Map<String, String> variables = Variables.byKey(environment);
+        Map<String, String> given = new TreeMap<>(variables);
+        given.replaceAll((key, variable) -> environment.getOrDefault(variable, ""));
+        sources.add(given, "the environment");
+        variables.forEach((key, variable) -> sources.origins.replace(key, variable));
         sources.add(overrides, "--set");
         Placeholders.expand(sources.values, environment);
         KafkaVoters.complete(sources.values, sources.warnings);
@@ -105,15 +100,40 @@ public final class ConfigSources {
 
     private void add(Map<String, String> given, String origin) {
         List<String> untranslatable = new ArrayList<>();
-        KafkaProperties.translate(given, untranslatable).forEach((name, value) -> {
+        Map<String, String> translated = KafkaProperties.translate(given, untranslatable);
+        if (hasRaftEntry(translated)) {
+            values.remove(ConfigKey.CONTROLLER_LISTENER.name());
+        }
+        translated.forEach((name, value) -> {
             values.put(ListenerOverrides.canonicalKey(name), value);
             origins.put(ListenerOverrides.canonicalKey(name), origin);
         });
         untranslatable.forEach(problem -> problems.add(origin + ": " + problem));
     }
 
+    /** Such an entry of {@code listeners} stands for {@code controller.listener}, so it overrides that of an earlier source. */
+    private boolean hasRaftEntry(Map<String, String> source) {
+        Map<String, String> merged = new TreeMap<>(values);
+        merged.putAll(source);
+        try {
+            return source.containsKey(ConfigKey.LISTENERS.name())
+                    && ConfigKey.LISTENER_ROLES
+                            .raft(new NodeValues(ConfigKey.ALL.canonical(merged)))
+                            .isPresent();
+        } catch (IllegalArgumentException invalid) {
+            // The check of each value reports it.
+            return false;
+        }
+    }
+
     /** Records the problems of one value. Returns that of a listener in canonical form, and any other unchanged. */
     private String checked(String name, String value) {
+        // In mapping rules, it names a group of the pattern.
+        if (!name.endsWith(".rules") && REFERENCE.matcher(value).find()) {
+            problems.add(origins.get(name) + ": " + name + " has a reference of the form ${NAME}, which nodes do not"
+                    + " expand; write the value itself, or set it in a variable that starts with TIDEMARK_");
+            return value;
+        }
         if (!name.startsWith(ListenerOverrides.PREFIX)) {
             ConfigKey.ALL
                     .problems(Map.of(name, value))

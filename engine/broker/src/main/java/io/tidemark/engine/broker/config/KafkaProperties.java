@@ -133,5 +133,8 @@ final class KafkaProperties {
                 "unclean.",
                 "durability",
                 "cleanup.policy");
+        settings.hint(
+                "this setting of Kafka has no equivalent here; remove it only if you can do without it",
+                KafkaDefaults.names().toArray(String[]::new));
     }
 }

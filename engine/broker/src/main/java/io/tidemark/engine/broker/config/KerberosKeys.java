@@ -21,7 +21,7 @@ public final class KerberosKeys {
 
     private static final String SERVICE = "sasl.kerberos.service.name";
     private static final String RULES = "sasl.kerberos.principal.to.local.rules";
-    private static final String SESSION = "connections.max.reauth.ms";
+    static final String SESSION = "connections.max.reauth.ms";
 
     static final List<String> NAMES = List.of(JAAS, SERVICE, RULES, SESSION);
 

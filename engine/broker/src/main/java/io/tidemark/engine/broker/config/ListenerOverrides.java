@@ -20,7 +20,13 @@ public final class ListenerOverrides {
     static final String RULES = "ssl.principal.mapping.rules";
     static final String MECHANISMS = "sasl.enabled.mechanisms";
 
-    private static final String VARIABLE_PREFIX = "TIDEMARK_LISTENER_NAME_";
+    /** Kafka can limit the sessions of each mechanism of a listener. Only those of Kerberos need that. */
+    static final List<String> MECHANISM_SESSIONS = Stream.of(
+                    "gssapi", "oauthbearer", "plain", "scram-sha-256", "scram-sha-512")
+            .map(mechanism -> mechanism + "." + KerberosKeys.SESSION)
+            .toList();
+
+    private static final String VARIABLE_PREFIX = "listener_name_";
     private static final List<String> KEY_SETTINGS = List.of("ssl.key.location", "ssl.key.password.file");
     private static final List<String> SETTINGS = Stream.concat(
                     Stream.of(
@@ -46,25 +52,39 @@ public final class ListenerOverrides {
         int end = key.indexOf('.', PREFIX.length());
         return !key.startsWith(PREFIX) || end < 0
                 ? key
-                : key(key.substring(PREFIX.length(), end).replace('-', '_'), key.substring(end + 1));
+                : key(
+                        key.substring(PREFIX.length(), end).replace('-', '_'),
+                        key.substring(end + 1).replace(MECHANISM_SESSIONS.get(0), KerberosKeys.SESSION));
     }
 
-    /** The key that an environment variable sets, even if it is misspelled; null for a variable without the prefix. */
-    static @Nullable String keyOf(String variable) {
-        if (!variable.startsWith(VARIABLE_PREFIX)) {
+    /** The key that a variable sets, even if it is misspelled; null if it is not a listener's. The name is lower case, without a prefix. */
+    static @Nullable String keyOf(String name) {
+        if (!name.startsWith(VARIABLE_PREFIX)) {
             return null;
         }
-        String rest = variable.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT);
-        return SETTINGS.stream()
-                .filter(setting -> rest.endsWith("_" + setting.replace('.', '_')))
-                .map(setting -> key(rest.substring(0, rest.length() - setting.length() - 1), setting))
+        String rest = name.substring(VARIABLE_PREFIX.length());
+        return Stream.concat(MECHANISM_SESSIONS.stream(), SETTINGS.stream())
+                .filter(setting -> rest.endsWith("_" + variableName(setting)))
+                .map(setting -> key(
+                        rest.substring(0, rest.length() - variableName(setting).length() - 1)
+                                .replaceAll("_+", "_"),
+                        setting))
                 .findFirst()
-                .orElse(PREFIX + rest.replace('_', '.'));
+                .orElse(PREFIX + Variables.dotted(rest));
+    }
+
+    private static String variableName(String setting) {
+        return setting.replace("-", "___").replace('.', '_');
+    }
+
+    /** The part of a key that follows a listener's prefix; the key itself if it has none. */
+    static String withoutListener(String key) {
+        return key.startsWith(PREFIX) ? key.substring(key.indexOf('.', PREFIX.length()) + 1) : key;
     }
 
     /** Checks the value of a key with the prefix and returns its canonical form; throws {@link IllegalArgumentException}. */
     static String canonicalValue(String key, String value) {
-        String setting = key.substring(key.indexOf('.', PREFIX.length()) + 1);
+        String setting = withoutListener(key);
         if (!SETTINGS.contains(setting)) {
             throw new IllegalArgumentException(ConfigKey.ALL.unknown(key));
         }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnusedKeys {
     private static final String NEVER = String.valueOf(Long.MAX_VALUE);
+    private static final String AT_DEFAULT = "the value asks for nothing beyond the default";
 
     /** A value that has swallowed the next line, which may be a setting that matters. */
     private static final Pattern HOLDS_SETTING = Pattern.compile("[a-z]\\.[a-z]+\\s*=");
@@ -37,7 +38,7 @@ final class UnusedKeys {
                 max.incremental.fetch.session.cache.slots max.request.partition.size.limit fetch.purgatory.
                 producer.purgatory. delete.records.purgatory. share.fetch.purgatory. controller.socket.timeout.ms""");
         unused("message.max.bytes limits a batch, and requests have built-in limits", """
-                socket.request.max.bytes replica.fetch.max.bytes replica.fetch.response.max.bytes""");
+                socket.request.max.bytes replica.fetch.max.bytes replica.fetch.response.max.bytes sasl.server.max.receive.size""");
         unused("replication needs no such tuning", """
                 replica.fetch.backoff.ms replica.fetch.min.bytes replica.fetch.wait.max.ms replica.socket.
                 replica.high.watermark.checkpoint.interval.ms unclean.leader.election.interval.ms""");
@@ -83,6 +84,14 @@ final class UnusedKeys {
     }
 
     static {
+        unused(
+                "such a session ends when its credential expires or changes",
+                String.join(" ", ListenerOverrides.MECHANISM_SESSIONS));
+        unused("the tier needs no such tuning", """
+                remote.fetch.max.wait.ms remote.list.offsets.request.timeout.ms remote.log.index.file.cache. remote.log.reader.
+                remote.log.manager.task. remote.log.manager.thread.pool.size remote.log.manager.copier.thread.pool.size
+                remote.log.manager.expiration.thread.pool.size remote.log.manager.follower.thread.pool.size
+                remote.log.manager.copy.quota. remote.log.manager.fetch.quota.""");
         Rule minimum = new Rule(
                 "internal topics follow min.insync.replicas, up to 2",
                 (value, all) -> value.equals("1")
@@ -94,22 +103,7 @@ final class UnusedKeys {
         topicDefault("compression.type", "compression.type");
         topicDefault("unclean.leader.election.enable", "unclean.leader.election.enable");
         topicDefault("log.cleaner.min.cleanable.ratio", "min.cleanable.dirty.ratio");
-        unusedAt("log.cleanup.policy", "delete");
-        unusedAt("log.cleaner.enable", "true");
-        unusedAt("log.cleaner.delete.retention.ms", "86400000");
-        unusedAt("log.cleaner.min.compaction.lag.ms", "0");
-        unusedAt("log.cleaner.max.compaction.lag.ms", NEVER);
-        unusedAt("log.message.timestamp.type", "CreateTime");
-        unusedAt("log.message.timestamp.before.max.ms", NEVER);
-        unusedAt("log.flush.interval.messages", NEVER);
         unusedAt("log.flush.interval.ms", NEVER);
-        unusedAt("log.local.retention.ms", "-2");
-        unusedAt("log.local.retention.bytes", "-2");
-        unusedAt("remote.log.storage.system.enable", "false");
-        unusedAt("authorizer.class.name", "");
-        unusedAt("allow.everyone.if.no.acl.found", "false");
-        unusedAt("security.inter.broker.protocol", "PLAINTEXT");
-        unusedAt("ssl.client.auth", "none");
         unusedAt("ssl.enabled.protocols", "TLSv1.2,TLSv1.3", "TLSv1.3,TLSv1.2");
     }
 
@@ -125,16 +119,17 @@ final class UnusedKeys {
     private UnusedKeys() {}
 
     /** Why a node can ignore this entry of the settings; null if it is a setting, or must be refused. */
-    static @Nullable String reason(String name, Map<String, String> all) {
+    static @Nullable String reason(String key, Map<String, String> all) {
+        String name = ListenerOverrides.withoutListener(key);
         List<Rule> rules = RULES.get(name);
         if (rules == null) {
             rules = RULES.entrySet().stream()
                     .filter(each -> each.getKey().endsWith(".") && name.startsWith(each.getKey()))
                     .map(Map.Entry::getValue)
                     .findFirst()
-                    .orElse(List.of());
+                    .orElse(List.of(new Rule(AT_DEFAULT, (value, unused) -> KafkaDefaults.isDefault(name, value))));
         }
-        String value = all.getOrDefault(name, "");
+        String value = all.getOrDefault(key, "");
         if (ConfigKey.ALL.named(name) != null || HOLDS_SETTING.matcher(value).find()) {
             return null;
         }
@@ -161,7 +156,7 @@ final class UnusedKeys {
 
     private static void unusedAt(String name, String... values) {
         Set<String> harmless = Set.of(values);
-        add(name, new Rule("the value asks for nothing beyond the default", (value, all) -> harmless.stream()
+        add(name, new Rule(AT_DEFAULT, (value, all) -> harmless.stream()
                 .anyMatch(value.replace(" ", "")::equalsIgnoreCase)));
     }
 }
