@@ -167,7 +167,7 @@ final class GroupReset implements Callable<Integer> {
         if (to != null) {
             throw CommandException.usage("--to cannot be combined with --from-file");
         }
-        Map<TopicPartition, OffsetsFile.Entry> entries = OffsetsFile.read(path);
+        Map<TopicPartition, OffsetsFile.Entry> entries = OffsetsFile.read(path, groupId);
         boolean filtered = entries.keySet()
                 .removeIf(each -> (topic != null && !each.topic().equals(topic))
                         || (partition != null && each.partition() != partition));

@@ -11,21 +11,36 @@ import java.util.Map;
 
 /** Reads the CSV file of {@code group reset --from-file}. */
 final class OffsetsFile {
+    private static final List<String> COLUMNS = List.of("topic", "partition", "offset");
+
     /** An offset and the line that sets it. */
     record Entry(long offset, String location) {}
 
     private OffsetsFile() {}
 
-    static Map<TopicPartition, Entry> read(Path file) throws IOException {
+    /** Returns the group's offsets. Kafka's export of several groups names the group in each row. */
+    static Map<TopicPartition, Entry> read(Path file, String group) throws IOException {
         Map<TopicPartition, Entry> entries = new LinkedHashMap<>();
-        for (CsvFile.Row row : CsvFile.read(file, List.of("topic", "partition", "offset"))) {
-            TopicPartition partition =
-                    new TopicPartition(row.cells().get(0), (int) number(row, 1, "partition", Integer.MAX_VALUE));
-            long offset = number(row, 2, "offset", Long.MAX_VALUE);
+        List<CsvFile.Row> rows = CsvFile.read(file, "group", COLUMNS);
+        for (CsvFile.Row row : rows) {
+            int first = row.cells().size() - COLUMNS.size();
+            TopicPartition partition = new TopicPartition(
+                    row.cells().get(first), (int) number(row, first + 1, "partition", Integer.MAX_VALUE));
+            long offset = number(row, first + 2, "offset", Long.MAX_VALUE);
+            if (first > 0 && row.cells().get(0).isEmpty()) {
+                throw row.invalid("the group is missing");
+            } else if (first > 0 && !row.cells().get(0).equals(group)) {
+                continue;
+            }
             Entry earlier = entries.put(partition, new Entry(offset, row.location()));
             if (earlier != null && earlier.offset() != offset) {
                 throw row.invalid(partition + " already has another offset in " + earlier.location());
             }
+        }
+        if (entries.isEmpty() && !rows.isEmpty()) {
+            throw rows.get(0)
+                    .invalid("this row is of the group " + rows.get(0).cells().get(0) + ", and none is of " + group
+                            + "; remove the column of groups to give " + group + " these offsets");
         }
         return entries;
     }

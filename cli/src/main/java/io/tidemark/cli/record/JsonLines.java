@@ -24,7 +24,7 @@ import org.apache.commons.io.ByteOrderMark;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads records as {@code consume -o json} prints them. The value is mandatory, because a record without one is a tombstone.
+ * Reads records as {@code consume -o json} or {@code kcat -J} prints them. The value is mandatory, because a record without one is a tombstone.
  * The topic, partition and offset of a line are ignored.
  */
 final class JsonLines implements LineFormat {
@@ -57,7 +57,7 @@ final class JsonLines implements LineFormat {
             if (text.isBlank()) {
                 return null;
             }
-            JsonObject json = JsonInput.object(parse(text, lineNumber), "each line");
+            JsonObject json = KcatJson.translate(JsonInput.object(parse(text, lineNumber), "each line"));
             if (!json.has("value") && !json.has("valueBase64")) {
                 throw new IllegalArgumentException("\"value\" is missing; write \"value\":null for a tombstone,"
                         + " or omit --input json to store whole lines");

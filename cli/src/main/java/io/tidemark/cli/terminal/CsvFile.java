@@ -38,20 +38,26 @@ public final class CsvFile {
 
     private CsvFile() {}
 
-    /** Returns the data rows. {@code columns} are lower case, in the order of a file without a header. */
-    public static List<Row> read(Path file, List<String> columns) throws IOException {
+    /**
+     * Returns the data rows. The columns are lower case, in the order of a file without a header.
+     *
+     * @param optional a column that a file may have in front of those; each row then has its cell first
+     */
+    public static List<Row> read(Path file, String optional, List<String> required) throws IOException {
         List<Row> rows = parse(file);
-        List<String> order = columns;
         List<Row> body = rows.stream().dropWhile(row -> row.cells().size() == 1).toList();
-        if (!body.isEmpty()) {
-            List<String> names = body.get(0).cells().stream()
-                    .map(cell -> cell.toLowerCase(Locale.ROOT))
-                    .toList();
-            if (columns.stream().allMatch(column -> Collections.frequency(names, column) == 1)) {
-                order = names;
-                rows = body.subList(1, body.size());
-            }
+        List<String> first = body.isEmpty()
+                ? List.of()
+                : body.get(0).cells().stream()
+                        .map(cell -> cell.toLowerCase(Locale.ROOT))
+                        .toList();
+        boolean hasHeader = required.stream().allMatch(column -> Collections.frequency(first, column) == 1);
+        List<String> columns = new ArrayList<>(required);
+        if (hasHeader ? first.contains(optional) : first.size() == required.size() + 1) {
+            columns.add(0, optional);
         }
+        List<String> order = hasHeader ? first : columns;
+        rows = hasHeader ? body.subList(1, body.size()) : rows;
         List<Integer> indexes = columns.stream().map(order::indexOf).toList();
         List<Row> result = new ArrayList<>();
         for (Row row : rows) {

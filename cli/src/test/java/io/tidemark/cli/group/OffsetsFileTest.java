@@ -21,11 +21,13 @@ class OffsetsFileTest {
                 "orders, 0, 5\n \"orders\" , \"1\",6,\n,,\n",
                 "topic,partition,offset,note\norders,0,5.0,\"a, b\"\norders,1,6,",
                 "sep=;\nTopic;Partition;Offset\norders;0;5\norders;1;6",
+                "audit,orders,0,5\nbilling,orders,0,9\nbilling,orders,2,9\naudit,orders,1,6",
+                "TOPIC,GROUP,PARTITION,OFFSET\norders,audit,0,5\norders,billing,2,9\norders,audit,1,6",
                 "# a, b\norders\t0\t5\norders\t1\t6",
                 "Export,,\n\noffset,topic,partition\n5,orders,0\n6,orders,1"
             })
     void usualFormsGiveTheSameOffsets(String text, @TempDir Path directory) throws IOException {
-        assertThat(OffsetsFile.read(Files.writeString(directory.resolve("f"), text))
+        assertThat(OffsetsFile.read(Files.writeString(directory.resolve("f"), text), "audit")
                         .entrySet())
                 .extracting(entry -> entry.getKey() + "@" + entry.getValue().offset())
                 .containsExactly("orders-0@5", "orders-1@6");
@@ -48,8 +50,16 @@ class OffsetsFileTest {
     void ambiguousRowsAreRejectedWithTheirLine(String row, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("f"), "t,0,5\n\n" + row + "\n");
 
-        assertThatThrownBy(() -> OffsetsFile.read(file))
+        assertThatThrownBy(() -> OffsetsFile.read(file, "audit"))
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("line 3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"billing,orders,0,5", "orders,1,1,200"})
+    void aFileOfOtherGroupsIsRejected(String text, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), text);
+
+        assertThatThrownBy(() -> OffsetsFile.read(file, "audit")).hasMessageContaining("none is of audit");
     }
 }

@@ -143,6 +143,25 @@ class ProduceConsumeTest {
     }
 
     @Test
+    void readsWhatKcatPrintsAsJson() throws IOException {
+        String printed = """
+                {"topic":"t","partition":3,"offset":7,"tstype":"create","ts":1700000000000,"broker":1,\
+                "headers":["a","1","a",null],"key":"k","payload":"v"}
+                {"topic":"t","partition":3,"offset":8,"tstype":"unknown","ts":-1,"broker":1,"key":"k","payload":null}
+                """;
+
+        CommandRun run = produce(printed.getBytes(UTF_8), "lines", "--input", "json");
+
+        assertThat(run.err()).doesNotContain("warning", "error");
+        var log = cluster.log(new TopicPartition("lines", 0));
+        assertThat(log).extracting(record -> record.value()).containsExactly("v".getBytes(UTF_8), null);
+        assertThat(log.get(0).timestampMs()).isEqualTo(1_700_000_000_000L);
+        assertThat(log.get(0).headers())
+                .extracting(header -> header.key() + "=" + (header.value() != null))
+                .containsExactly("a=true", "a=false");
+    }
+
+    @Test
     void namesTheLineThatIsNoRecordInJson() throws IOException {
         CommandRun run = produce("{\"value\":\"a\"}\n[1]\n".getBytes(UTF_8), "lines", "--input", "json");
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the security settings of a {@code client.properties} file for Kafka's Java tools into ours. */
+/** Translates the address and security settings of a {@code client.properties} file for Kafka's Java tools or librdkafka into ours. */
 final class KafkaCredentials {
     static final String KEYTAB = "sasl.kerberos.keytab";
 
@@ -17,8 +17,12 @@ final class KafkaCredentials {
             "org.apache.kafka.common.security.plain.PlainLoginModule",
             "org.apache.kafka.common.security.scram.ScramLoginModule");
 
-    /** The content of a store decides its type, and the newest TLS version of both sides is negotiated. */
-    private static final List<String> IMPLIED = List.of("ssl.truststore.type", "ssl.keystore.type", "ssl.protocol");
+    /**
+     * The content of a store decides its type, and the newest TLS version of both sides is negotiated. Only a broker reads {@code
+     * ssl.client.auth}, but Kafka's examples for clients have it.
+     */
+    private static final List<String> IMPLIED =
+            List.of("ssl.truststore.type", "ssl.keystore.type", "ssl.protocol", "ssl.client.auth");
 
     private KafkaCredentials() {}
 
@@ -30,6 +34,12 @@ final class KafkaCredentials {
                 ClientKeys.SSL_CERTIFICATE.name(),
                 "ssl.keystore.location",
                 settings.remove("ssl.keystore.location"));
+        put(settings, ClientKeys.SASL_MECHANISM.name(), "sasl.mechanisms", settings.remove("sasl.mechanisms"));
+        put(
+                settings,
+                ClientKeys.BOOTSTRAP_SERVERS.name(),
+                "metadata.broker.list",
+                settings.remove("metadata.broker.list"));
         IMPLIED.forEach(settings::remove);
         // A list without TLS 1.2 is a restriction that the client would not apply, so it remains and is refused.
         settings.computeIfPresent("ssl.enabled.protocols", (name, list) -> list.contains("TLSv1.2") ? null : list);

@@ -63,6 +63,17 @@ class ClientSecurityTest {
     }
 
     @Test
+    void aFileMayHaveTheNamesOfLibrdkafka(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("c.properties"),
+                "metadata.broker.list=a:9092\nsasl.mechanisms=PLAIN\nssl.client.auth=required\n");
+        assertThat(ClientProperties.read(file))
+                .hasSize(2)
+                .containsEntry("bootstrap.servers", "a:9092")
+                .containsEntry("sasl.mechanism", "PLAIN");
+    }
+
+    @Test
     void pathsInAFileStartAtItsDirectory(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("c.properties"), "\uFEFFssl.ca.location = ca.pem \r\n");
         assertThat(ClientProperties.read(file))
