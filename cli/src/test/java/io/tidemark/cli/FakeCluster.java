@@ -429,6 +429,9 @@ public final class FakeCluster implements Clients {
 
         @Override
         public void alterConfigs(String topic, Map<String, String> set, List<String> remove) {
+            if (!topic.isEmpty() && !topics.containsKey(topic)) {
+                throw failure(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, "there is no topic " + topic);
+            }
             TopicDescription.Builder changed = describe(topic).toBuilder().putAllConfigs(set);
             remove.forEach(changed::removeConfigs);
             topics.put(topic, changed.build());

@@ -13,6 +13,7 @@ import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark user}. */
@@ -60,6 +61,19 @@ public final class UserCommand {
             return user;
         }
 
+        /** Says so, and returns true, if the user's existence is already what the command is to achieve. */
+        boolean isDone(SecurityAdmin security, boolean shallExist) {
+            String user = AccessNames.user(name);
+            boolean isDone = security.describeUsers(List.of(user)).isEmpty() != shallExist;
+            if (isDone) {
+                print(
+                        new Result(user, false),
+                        "User " + user + (shallExist ? " already exists" : " does not exist")
+                                + "; nothing was changed.");
+            }
+            return isDone;
+        }
+
         static void setPassword(SecurityAdmin security, String user, PasswordInput password) {
             try {
                 security.setPassword(user, password.read());
@@ -74,12 +88,18 @@ public final class UserCommand {
         @Mixin
         private PasswordInput password = new PasswordInput();
 
+        @Option(names = "--if-not-exists", description = "Succeed if the user exists, and leave its password as it is.")
+        private boolean ifNotExists;
+
         Create(Session session) {
             super(session);
         }
 
         @Override
         void run(SecurityAdmin security) {
+            if (ifNotExists && isDone(security, true)) {
+                return;
+            }
             String user = user(security, false);
             setPassword(security, user, password);
             print(new Result(user, true), "Created user " + user + ". Grant it access with 'tidemark acl add'.");
@@ -108,12 +128,18 @@ public final class UserCommand {
         @Mixin
         private ConsentOptions consent = new ConsentOptions();
 
+        @Option(names = "--if-exists", description = "Succeed if there is no such user.")
+        private boolean ifExists;
+
         Delete(Session session) {
             super(session);
         }
 
         @Override
         void run(SecurityAdmin security) {
+            if (ifExists && isDone(security, false)) {
+                return;
+            }
             String user = user(security, true);
             if (!consent.isGiven(terminal, "delete user " + user + " and end its sessions")) {
                 print(new Result(user, false), "Nothing was changed.");

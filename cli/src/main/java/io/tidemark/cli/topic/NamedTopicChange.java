@@ -5,7 +5,9 @@ import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.v1.ErrorCode;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
@@ -33,6 +35,11 @@ abstract class NamedTopicChange implements Callable<Integer> {
 
     abstract void change(Admin admin, String topic);
 
+    /** Whether a topic that does not exist is no error. */
+    boolean allowsAbsence() {
+        return false;
+    }
+
     /** The line to print on success. */
     abstract String line(String topic);
 
@@ -40,6 +47,11 @@ abstract class NamedTopicChange implements Callable<Integer> {
     public final Integer call() {
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             change(admin, name);
+        } catch (TidemarkException refused) {
+            if (!allowsAbsence() || refused.code() != ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION) {
+                throw refused;
+            }
+            return TopicText.printAbsent(session.terminal(), output, name);
         }
         if (output.isJson()) {
             session.terminal().json(Map.of(done, name));

@@ -64,6 +64,9 @@ final class TopicAlter implements Callable<Integer> {
             description = "With --replication-factor: limit how fast each broker copies new replicas, such as 20MB.")
     private @Nullable Long throttle;
 
+    @Option(names = "--if-exists", description = "Succeed if there is no such topic.")
+    private boolean ifExists;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -94,6 +97,9 @@ final class TopicAlter implements Callable<Integer> {
         }
         ClientConfig config = cluster.clientConfig(Map.of());
         try (Admin admin = session.clients().admin(config)) {
+            if (ifExists && TopicText.isAbsent(admin, name)) {
+                return TopicText.printAbsent(session.terminal(), output, name);
+            }
             if (!new CleanupPlan(session, config, admin).allowsConfigs(consent, name, set, remove)) {
                 return ExitCode.OK;
             }
@@ -116,6 +122,9 @@ final class TopicAlter implements Callable<Integer> {
             throw CommandException.usage("--replication-factor cannot be combined with --set or --remove");
         }
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+            if (ifExists && TopicText.isAbsent(admin, name)) {
+                return TopicText.printAbsent(session.terminal(), output, name);
+            }
             TopicDescription topic = TopicText.requireFound(admin.describeTopics(List.of(name)));
             String minIsr =
                     topic.getConfigsOrDefault("min.insync.replicas", "1").strip();

@@ -7,10 +7,13 @@ import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicDescription;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,9 @@ final class TopicCreate implements Callable<Integer> {
             description = "A topic config, such as retention.ms or min.insync.replicas; may be repeated.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
+    @Option(names = "--if-not-exists", description = "Succeed if the topic exists, and leave it as it is.")
+    private boolean ifNotExists;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -69,7 +75,15 @@ final class TopicCreate implements Callable<Integer> {
             if (!new CleanupPlan(session, config, admin).allowsCreation(consent, name, configs)) {
                 return ExitCode.OK;
             }
-            print(admin.createTopic(name, partitions, replicas, configs));
+            try {
+                print(admin.createTopic(name, partitions, replicas, configs));
+            } catch (TidemarkException refused) {
+                if (!ifNotExists || refused.code() != ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS) {
+                    throw refused;
+                }
+                printExisting(TopicText.requireFound(admin.describeTopics(List.of(name))));
+                return ExitCode.OK;
+            }
             ConfigWarnings.print(admin, name, configs.keySet(), session.terminal());
         }
         return ExitCode.OK;
@@ -86,21 +100,32 @@ final class TopicCreate implements Callable<Integer> {
         return given;
     }
 
+    private void printExisting(TopicDescription topic) {
+        print(topic, "Topic " + name + " already exists, and was not changed");
+    }
+
+    private static int replicas(TopicDescription topic) {
+        return topic.getPartitionsCount() == 0 ? 0 : topic.getPartitions(0).getReplicasCount();
+    }
+
     private void print(TopicDescription topic) {
-        int replicas =
-                topic.getPartitionsCount() == 0 ? 0 : topic.getPartitions(0).getReplicasCount();
+        int replicas = replicas(topic);
         if (replicationFactor == null && replicas < SAFE_REPLICATION_FACTOR) {
             session.terminal()
                     .news("warning: replication factor " + replicas
                             + ", limited by the number of brokers; add brokers, or "
                             + "pass --replication-factor to silence this warning");
         }
+        print(topic, "Created topic " + topic.getName());
+    }
+
+    private void print(TopicDescription topic, String outcome) {
         if (output.isJson()) {
             session.terminal().json(TopicJson.of(topic, null));
         } else {
             session.terminal()
-                    .line("Created topic " + topic.getName() + ": " + topic.getPartitionsCount()
-                            + " partition(s), replication factor " + replicas + ".");
+                    .line(outcome + ": " + topic.getPartitionsCount() + " partition(s), replication factor "
+                            + replicas(topic) + ".");
         }
     }
 }

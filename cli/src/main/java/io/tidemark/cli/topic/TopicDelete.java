@@ -3,11 +3,14 @@ package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicListing;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -25,6 +28,9 @@ final class TopicDelete extends NamedTopicChange {
             description = "Free the disk space now, also of a topic that is already deleted. This cannot be undone.")
     private boolean purge;
 
+    @Option(names = "--if-exists", description = "Succeed if there is no such topic.")
+    private boolean ifExists;
+
     @Mixin
     private TopicChoice choice = new TopicChoice();
 
@@ -34,16 +40,26 @@ final class TopicDelete extends NamedTopicChange {
     }
 
     @Override
+    boolean allowsAbsence() {
+        return ifExists;
+    }
+
+    @Override
     void change(Admin admin, String topic) {
         if (choice.isGiven() && !purge) {
             throw CommandException.usage("--id requires --purge");
         }
         Optional<String> copy = MirroredCopy.warning(admin, topic);
         if (purge) {
-            TopicListing chosen = choice.among(
-                    Stream.concat(admin.listTopics().stream(), admin.listDeletedTopics().stream()),
-                    topic,
-                    "there is no live or deleted topic " + topic + "; see 'tidemark topic list --deleted'");
+            List<TopicListing> named = Stream.concat(admin.listTopics().stream(), admin.listDeletedTopics().stream())
+                    .filter(listed -> listed.getName().equals(topic))
+                    .toList();
+            String absent = "there is no live or deleted topic " + topic + "; see 'tidemark topic list --deleted'";
+            if (ifExists && named.isEmpty() && TopicText.isAbsent(admin, topic)) {
+                throw new TidemarkException(
+                        ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION, absent, Outcome.NOT_WRITTEN);
+            }
+            TopicListing chosen = choice.among(named.stream(), topic, absent);
             admin.purgeTopic(chosen);
             copy.filter(warning -> chosen.getPurgeAtMs() == 0).ifPresent(session.terminal()::warn);
         } else {

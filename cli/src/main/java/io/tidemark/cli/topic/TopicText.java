@@ -2,8 +2,12 @@
 package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.diagnostics.ReplicaReasons;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
@@ -95,6 +99,22 @@ public final class TopicText {
                     + (topic.getPartitionsCount() - 1));
         }
         return topic.getPartitions(partition);
+    }
+
+    /** False also if the caller may not know. */
+    static boolean isAbsent(Admin admin, String name) {
+        return admin.describeTopics(List.of(name)).stream()
+                .anyMatch(topic -> topic.getError() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
+    /** The outcome of {@code --if-exists} without a topic. Returns the exit code. */
+    static int printAbsent(Terminal terminal, OutputOptions output, String name) {
+        if (output.isJson()) {
+            terminal.json(Map.of("absent", name));
+        } else {
+            terminal.line("There is no topic " + name + "; nothing was changed.");
+        }
+        return ExitCode.OK;
     }
 
     static void requireFound(TopicDescription topic) {

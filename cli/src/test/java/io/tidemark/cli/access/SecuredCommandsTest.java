@@ -41,7 +41,9 @@ class SecuredCommandsTest {
 
         site.run("alice", 0, "produce orders -f DIR/lines");
         assertThat(site.run("alice", 1, "consume orders --from earliest")).contains("User:alice", "orders");
-        assertThat(site.admin("user delete alice --yes")).contains("ACLs still apply");
+        assertThat(site.admin("user create alice --if-not-exists")).contains("already exists");
+        assertThat(site.admin("user delete alice --yes --if-exists")).contains("ACLs still apply");
+        assertThat(site.admin("user delete alice --yes --if-exists")).contains("does not exist");
         assertThat(site.run("alice", 1, "user whoami")).contains("UNAUTHENTICATED");
     }
 

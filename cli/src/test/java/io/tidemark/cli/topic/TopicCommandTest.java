@@ -12,6 +12,8 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicCommandTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -56,6 +58,34 @@ class TopicCommandTest {
         assertThat(run.out()).isEqualTo("Created topic orders: 1 partition(s), replication factor 3.\n");
         assertThat(run.err()).isEmpty();
         assertThat(cluster.topic("orders").getConfigsMap()).containsEntry("retention.ms", "5");
+    }
+
+    @Test
+    void aScriptCanCreateATopicTwice() {
+        CommandRun.of(cluster, "topic", "create", "orders", "--if-not-exists", "--partitions", "2");
+
+        CommandRun again = CommandRun.of(cluster, "topic", "create", "orders", "--if-not-exists", "--partitions", "5");
+
+        assertThat(again.exitCode()).isZero();
+        assertThat(again.out()).startsWith("Topic orders already exists, and was not changed: 2 partition(s)");
+        assertThat(CommandRun.of(cluster, "topic", "create", "orders").exitCode())
+                .isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topic delete gone",
+                "topic delete gone --purge",
+                "topic alter gone --set retention.ms=9d",
+                "topic alter gone --replication-factor 2"
+            })
+    void aScriptCanSkipATopicThatDoesNotExist(String command) {
+        CommandRun run = CommandRun.of(cluster, (command + " --if-exists").split(" ", -1));
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.out()).isEqualTo("There is no topic gone; nothing was changed.\n");
+        assertThat(CommandRun.of(cluster, command.split(" ", -1)).exitCode()).isOne();
     }
 
     @Test
