@@ -143,12 +143,18 @@ class LauncherTest {
     }
 
     @Test
-    void onlyBackupsAndDrillsGetTheCloudStores() throws Exception {
+    void onlyTheCommandsThatOpenAStoreGetTheCloudStores() throws Exception {
         Path launcher = unpackedDistribution();
         Map<String, String> java17 = Map.of("JAVA_HOME", fakeJava("17.0.1").toString());
 
         assertThat(run(launcher, java17, "backup", "run").output()).contains("/lib/stores/*\n", "jvm-backup.options");
         assertThat(run(launcher, java17, "drill", "restore").output()).contains("/lib/stores/*\n");
+        assertThat(run(launcher, java17, "topic", "erase", "t", "--repo", "s3://b")
+                        .output())
+                .contains("/lib/stores/*", "jvm-backup.options");
+        assertThat(run(launcher, java17, "consume", "t", "--repo=s3://b").output())
+                .contains("/lib/stores/*", "/lib/schemas/*");
+        assertThat(run(launcher, java17, "topic", "list").output()).doesNotContain("lib/stores");
         assertThat(run(launcher, java17, "server", "--config", "backup").output())
                 .doesNotContain("lib/stores");
     }
