@@ -148,6 +148,7 @@ final class RetractionChanges {
         long earliestMs = given.getErased() ? Erasures.lastMs(Erasures.of(cluster.before(), topic.topicId())) + 1 : 0;
         return put(Retraction.newBuilder()
                 .setErased(given.getErased())
+                .setWholeKeys(given.getErased() && given.getWholeKeys() && isCompacted)
                 .setId(given.getId())
                 .setTopicId(given.getTopicId())
                 .setVersion(1)

@@ -18,7 +18,18 @@ public record Erasure(
         long startOffset,
         long voidFromOffset,
         long voidEndOffset,
-        Predicate<ByteBuffer> isVoid) {
+        Predicate<ByteBuffer> isVoid,
+        ErasedKeys keys) {
+    /** One that erases no whole keys. */
+    public Erasure(
+            HiddenRecords records,
+            long startOffset,
+            long voidFromOffset,
+            long voidEndOffset,
+            Predicate<ByteBuffer> isVoid) {
+        this(records, startOffset, voidFromOffset, voidEndOffset, isVoid, new ErasedKeys(HiddenRecords.NONE));
+    }
+
     /** Only the erased records. */
     public static Erasure of(HiddenRecords records) {
         return new Erasure(records, 0, 0, 0, batch -> false);
@@ -26,7 +37,7 @@ public record Erasure(
 
     /** Whether it can change a batch in the range. */
     public boolean mayChange(long baseOffset, long endOffset) {
-        return baseOffset < startOffset
+        return baseOffset < Math.max(startOffset, keys.endOffset())
                 || (baseOffset < voidEndOffset && endOffset > voidFromOffset)
                 || records.mayHide(baseOffset, endOffset);
     }
@@ -34,7 +45,7 @@ public record Erasure(
     /** Reads only the header. */
     public boolean mayChange(ByteBuffer batch, long stamp) {
         return RecordBatch.count(batch) > 0
-                && (RecordBatch.baseOffset(batch) < startOffset
+                && (RecordBatch.baseOffset(batch) < Math.max(startOffset, keys.endOffset())
                         || isVoid.test(batch)
                         || records.extentOf(batch, stamp) != HiddenRecords.Extent.NONE);
     }
@@ -45,7 +56,8 @@ public record Erasure(
             return batch;
         }
         long keptFrom = isVoid.test(batch) ? Long.MAX_VALUE : startOffset;
-        return BatchSubset.without(batch, records.within(batch, stamp).or(offset -> offset < keptFrom));
+        return BatchSubset.without(
+                batch, records.within(batch, stamp).or(keys.olderIn(batch)).or(offset -> offset < keptFrom));
     }
 
     /** Whether {@link #apply} would remove a record. */

@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.ErasedKeys;
 import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.EpochHistory;
@@ -115,7 +116,9 @@ final class ReplicaErasure {
                 voidFrom,
                 voidEnd,
                 batch -> visibility.isVoid(
-                        RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), CommitTimes.of(batch)));
+                        RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), CommitTimes.of(batch)),
+                new ErasedKeys(RetractionIndex.recordsOf(
+                        rows.stream().filter(Retraction::getWholeKeys).toList(), host.key.partition())));
     }
 
     private void start(PartitionHost host, ErasableLog files, Erasure erasure, List<Retraction> rows, boolean hasAll) {

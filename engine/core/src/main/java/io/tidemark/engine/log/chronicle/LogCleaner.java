@@ -6,6 +6,7 @@ import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.Compactor;
 import io.tidemark.engine.log.DenseBatches;
 import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.ErasedKeys;
 import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.log.MappedReads;
@@ -209,6 +210,7 @@ final class LogCleaner {
         LogView view = state.view();
         Pass pass = new Pass(erasure::apply, (first, next) -> false, pace, view.cuts());
         ErasableLog.Outcome outcome = ErasableLog.Outcome.CLEAN;
+        learn(erasure.keys(), view, pace);
         for (SegmentSpan span : view.live()) {
             if (span.isWhole() && !changes(span, erasure, pace)) {
                 continue;
@@ -221,12 +223,31 @@ final class LogCleaner {
             var sizes = clean(List.of(span), new ArrayList<>(), 0, pass);
             if (sizes.length == 0 || state.view().indexOf(span.segment()) >= 0) {
                 outcome = ErasableLog.Outcome.UNFINISHED;
+                if (span.baseOffset() < erasure.keys().endOffset()) {
+                    // The next pass must still find the keys in the later segments.
+                    break;
+                }
             }
             housekeeping.run();
         }
         housekeeping.run();
         boolean isSettled = housekeeping.hasDeletedAll() && state.view().cuts() == view.cuts();
         return isSettled || outcome != ErasableLog.Outcome.CLEAN ? outcome : ErasableLog.Outcome.UNFINISHED;
+    }
+
+    private void learn(ErasedKeys keys, LogView view, Pace pace) throws IOException {
+        for (SegmentSpan span : view.live()) {
+            if (keys.mayLearn(span.baseOffset(), span.endOffset())) {
+                forEach(span, span.baseOffset(), at -> {
+                    boolean isCandidate = keys.mayLearn(RecordBatch.baseOffset(at.batch()), at.batchEndOffset());
+                    pace.used(isCandidate ? at.batchBytes() : RecordBatch.HEADER_BYTES);
+                    if (isCandidate) {
+                        keys.learn(copyOf(at), at.stamp());
+                    }
+                    return true;
+                });
+            }
+        }
     }
 
     private boolean changes(SegmentSpan span, Erasure erasure, Pace pace) throws IOException {

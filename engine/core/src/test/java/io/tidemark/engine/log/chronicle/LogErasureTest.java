@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.ErasedKeys;
 import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.record.BatchBuilder;
@@ -59,14 +60,16 @@ class LogErasureTest {
         return ((ErasableLog.Owner) store.log(0)).erasable();
     }
 
-    private void erase(long offset) throws IOException {
-        RetractedSpan span = RetractedSpan.newBuilder()
+    private static HiddenRecords recordAt(long offset) {
+        return new HiddenRecords(List.of(RetractedSpan.newBuilder()
                 .setStartOffset(offset)
                 .setEndOffset(offset + 1)
                 .setArrivedUntilMs(Long.MAX_VALUE)
-                .build();
-        Erasure erasure =
-                new Erasure(new HiddenRecords(List.of(span)), store.log(0).logStartOffset(), 0, 0, batch -> false);
+                .build()));
+    }
+
+    private void erase(long offset) throws IOException {
+        Erasure erasure = new Erasure(recordAt(offset), store.log(0).logStartOffset(), 0, 0, batch -> false);
         if (erasable().erase(erasure, Long.MAX_VALUE) == ErasableLog.Outcome.NEEDS_ROLL) {
             erasable().roll();
         }
@@ -147,5 +150,29 @@ class LogErasureTest {
         assertThat(damaged).exists();
         assertThat(store.deleteRemnants(Long.MAX_VALUE)).isEmpty();
         assertThat(damaged).doesNotExist();
+    }
+
+    @Test
+    void aWholeKeyTakesItsOlderValuesFromEverySegmentButNoLaterOne() throws IOException {
+        for (String entry : List.of("ann=" + SECRET, "bob=old", "bob=new", "ann=" + SECRET, "ann=later")) {
+            String[] parts = entry.split("=", 2);
+            long end = store.log(0).logEndOffset();
+            BatchBuilder builder = new BatchBuilder(Compression.NONE);
+            builder.append(
+                    0, parts[0].getBytes(StandardCharsets.UTF_8), parts[1].getBytes(StandardCharsets.UTF_8), List.of());
+            store.log(0).append(builder.build(end, 0), end);
+            store.commit(0);
+            erasable().roll();
+        }
+        HiddenRecords latest = recordAt(3);
+        await().pollInSameThread()
+                .until(() -> erasable()
+                                .erase(
+                                        new Erasure(latest, 0, 0, 0, batch -> false, new ErasedKeys(latest)),
+                                        Long.MAX_VALUE)
+                        == ErasableLog.Outcome.CLEAN);
+
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+        assertThat(store.batches(0)).extracting(RecordBatch::count).containsExactly(0, 1, 1, 0, 1);
     }
 }
