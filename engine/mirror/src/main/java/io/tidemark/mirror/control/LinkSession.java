@@ -3,10 +3,13 @@ package io.tidemark.mirror.control;
 
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.FormerChains;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.Predecessors;
 import io.tidemark.mirror.sync.Receipts;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.switches.SwitchRequest.AdvanceCut;
@@ -32,6 +35,7 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.ReviewAccess;
 import io.tidemark.mirror.sync.switches.SwitchRequest.SendRedirect;
 import io.tidemark.mirror.sync.switches.SwitchRequest.StoreStayingNames;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
@@ -195,20 +199,38 @@ final class LinkSession implements AutoCloseable {
                             sourceTopics,
                             partitions(link),
                             target.broker().clock().wallMs()));
-            control().record(receipts.erasures(erasedUntilMs(link, sync.followed())));
+            control().record(receipts.erasures(erased(link, sync.followed())));
         }
     }
 
-    private Map<UUID, Long> erasedUntilMs(MirrorLink link, List<TopicSync.Pair> followed) {
-        Map<UUID, Long> times = new TreeMap<>();
+    /** A topic that a failback or resync has set aside copies no erasure, so it needs one of its own. */
+    private Map<UUID, ErasedCopy> erased(MirrorLink link, List<TopicSync.Pair> followed) {
+        ClusterImage image = target.image();
+        Map<UUID, ErasedCopy> reports = new TreeMap<>();
         for (TopicSync.Pair pair : followed) {
-            BackupStatus status =
-                    target.image().rows(BackupCommands.TABLE).get(pair.local().topicId());
-            if (status != null) {
-                times.put(pair.source().topicId(), ErasedCopies.erasedUntilMs(status, link.getSourceClusterId()));
+            ErasedCopy.Builder report =
+                    ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, pair.local(), link));
+            if (report.getErasedUntilMs() == 0) {
+                continue;
             }
+            for (TopicImage aside :
+                    Predecessors.setAside(image, pair.local().name()).toList()) {
+                long untilMs = erasedUntilMs(image, aside, link);
+                if (untilMs < report.getErasedUntilMs()) {
+                    report.setErasedUntilMs(untilMs)
+                            .setReason("its topic " + aside.name()
+                                    + " may have the records; on that cluster, erase them in that topic"
+                                    + " and run 'tidemark topic erasures', or purge it");
+                }
+            }
+            reports.put(pair.source().topicId(), report.build());
         }
-        return times;
+        return reports;
+    }
+
+    private static long erasedUntilMs(ClusterImage image, TopicImage topic, MirrorLink link) {
+        BackupStatus status = image.rows(BackupCommands.TABLE).get(topic.topicId());
+        return status == null ? 0 : ErasedCopies.erasedUntilMs(status, link.getSourceClusterId());
     }
 
     private Map<String, List<Long>> openEnds(List<TopicSync.Pair> followed) {

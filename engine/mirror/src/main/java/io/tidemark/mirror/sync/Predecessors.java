@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A copy that a failback or resync creates takes the settings that describe this cluster from the topic that it replaces here. */
 public final class Predecessors {
@@ -27,13 +28,19 @@ public final class Predecessors {
 
     /** The topic that was last set aside from a name. Numbers are reused, so they decide only among topics of unknown age. */
     public static Optional<TopicImage> of(ClusterImage image, String name) {
-        return image.topics().values().stream()
-                .filter(topic -> topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER))
-                .filter(topic -> number(topic, name) > 0 && !isTail(image, topic))
+        return setAside(image, name)
+                .filter(topic -> !isTail(image, topic))
                 .max(Comparator.comparingLong((TopicImage topic) -> image.rows(Lifetimes.LIVE)
                                 .getOrDefault(topic.topicId(), TopicLifetime.getDefaultInstance())
                                 .getCreatedMs())
                         .thenComparingInt(topic -> number(topic, name)));
+    }
+
+    /** Every {@code NAME.diverged.N} of a name, also in its grace period. */
+    public static Stream<TopicImage> setAside(ClusterImage image, String name) {
+        return image.topics().values().stream()
+                .filter(topic -> topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER))
+                .filter(topic -> number(topic, name) > 0);
     }
 
     /** The N of {@code NAME.diverged.N}, in which a long name is shortened; 0 for any other topic. */

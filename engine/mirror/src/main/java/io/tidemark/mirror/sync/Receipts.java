@@ -25,7 +25,7 @@ public final class Receipts {
 
     private final MirrorReceipt sender;
     private final Set<UUID> reported = new HashSet<>();
-    private final Map<UUID, Long> confirmed = new HashMap<>();
+    private final Map<UUID, ErasedCopy> confirmed = new HashMap<>();
     private long intervalStartMs;
 
     /** For the named link of the target cluster {@code clusterId}. */
@@ -66,17 +66,15 @@ public final class Receipts {
     /**
      * Confirms the erasures that every copy in the target has carried out: at once, and again in each interval.
      *
-     * @param erasedUntilMs by source topic id
+     * @param reports without a name, by source topic id
      */
-    public List<BackupStatus> erasures(Map<UUID, Long> erasedUntilMs) {
+    public List<BackupStatus> erasures(Map<UUID, ErasedCopy> reports) {
         List<BackupStatus> due = new ArrayList<>();
-        erasedUntilMs.forEach((topicId, untilMs) -> {
-            if (untilMs > 0 && !untilMs.equals(confirmed.put(topicId, untilMs))) {
+        reports.forEach((topicId, report) -> {
+            if (!report.equals(confirmed.put(topicId, report))) {
                 due.add(BackupStatus.newBuilder()
                         .setTopicId(Uuids.toBytes(topicId))
-                        .addCopies(ErasedCopy.newBuilder()
-                                .setName(ErasedCopies.standby(sender))
-                                .setErasedUntilMs(untilMs))
+                        .addCopies(report.toBuilder().setName(ErasedCopies.standby(sender)))
                         .build());
             }
         });
