@@ -148,7 +148,7 @@ final class PlanText {
             terminal.line((findings.readers.size() - GROUPS_MAX) + " other groups have read some; -o json lists them.");
         }
         if (!findings.readers.isEmpty()) {
-            terminal.line("A " + change + " does not undo their effects.");
+            terminal.line((change.equals("erasure") ? "An " : "A ") + change + " does not undo their effects.");
         }
     }
 

@@ -9,6 +9,7 @@ import io.tidemark.cli.NetworkClients;
 import io.tidemark.client.Header;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,8 +86,10 @@ class ErasedPlacesTest {
     @Test
     void aPruneRemovesATombstonedValueOfAQuietTopic() {
         String repo = " --repo " + directory;
-        site.run(0, "topic create quiet --partitions 1 --config cleanup.policy=compact --config segment.ms=200"
- + " --config min.cleanable.dirty.ratio=0.01");
+        site.run(
+                0,
+                "topic create quiet --partitions 1 --config cleanup.policy=compact --config segment.ms=200"
+                        + " --config min.cleanable.dirty.ratio=0.01");
         write("quiet", "ann", "v-tombstoned");
         write("quiet", "bob", "v-kept");
         site.run(0, "backup run --topic quiet" + repo);
@@ -201,5 +204,100 @@ class ErasedPlacesTest {
         assertThat(site.run(1, "topic reinstate " + id)).contains("cannot be undone");
         assertThat(values("cards")).containsOnly("v-good");
         site.run(1, "topic erasures crads");
+    }
+
+    private static void letter(String topic, String key, String value, int offset) {
+        write(
+                topic + ".share-dlq",
+                key,
+                value,
+                new Header("__dlq.errors.topic", bytes(topic)),
+                new Header("__dlq.errors.partition", bytes("0")),
+                new Header("__dlq.errors.offset", bytes(String.valueOf(offset))));
+    }
+
+    @Test
+    void lettersGoFromTheDefaultTopicAndTheBackupAlsoWhenTheirRecordsHaveExpired() {
+        String repo = " --repo " + directory;
+        site.run(0, "topic create mail --partitions 1");
+        site.run(0, "topic create mail.share-dlq --partitions 1");
+        List<String> keys = List.of("ann", "ann", "bob", "cid", "eve");
+        for (int offset = 0; offset < keys.size(); offset++) {
+            write("mail", keys.get(offset), "v-mail-" + keys.get(offset));
+            letter("mail", keys.get(offset), "v-mail-" + keys.get(offset), offset);
+        }
+        site.run(0, "topic trim mail --partition 0 --before 3 --yes");
+
+        assertThat(site.run(0, "topic erase mail --key bob" + YES)).contains("0 records and 1 dead letter");
+        assertThat(site.run(0, "topic erase mail --partition 0 --offsets 3-3" + YES))
+                .contains("1 dead letter");
+        assertThat(site.run(0, "topic erasures mail --wait")).contains("mail.share-dlq");
+        site.run(0, "backup run --topic mail.*" + repo);
+        site.run(0, "topic trim mail.share-dlq --partition 0 --before 1 --yes");
+        site.run(0, "topic erase mail --key ann" + YES + repo);
+
+        assertThat(values("mail.share-dlq")).containsExactly("v-mail-eve");
+        assertThat(new MarkerSearch("v-mail-ann").filesUnder(directory)).isEmpty();
+        assertThat(site.run(0, "consume mail.share-dlq" + repo)).contains("v-mail-eve");
+    }
+
+    @Test
+    void aCopyThatHasNotCompactedYetLosesTheOlderValuesOfTheKeyToo() {
+        site.run(0, "topic create users --partitions 1 --config cleanup.policy=compact");
+        write("users", "ann", "v-ann-older");
+        write("users", "bob", "v-bob-older");
+        write("users", "ann", "v-ann-latest");
+        write("users", "bob", "v-bob-latest");
+        try (Site standby = new Site(null, EmbeddedCluster.builder().nodes(1), Duration.ofHours(1))) {
+            standby.run(0, "mirror create dr --topic users --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("users")).hasSize(4));
+            site.run(0, "topic alter users --set segment.ms=200 --set min.cleanable.dirty.ratio=0.01 --yes");
+            await().atMost(PATIENCE).until(() -> values("users").size() == 2);
+
+            site.run(0, "topic erase users --key ann" + YES);
+            site.run(0, "topic erasures users --wait --timeout 1m");
+
+            assertThat(standby.run(0, "consume users"))
+                    .contains("v-bob-older", "v-bob-latest")
+                    .doesNotContain("v-ann");
+            assertThat(new MarkerSearch("v-ann").filesUnder(standby.cluster.dataDirectory(1)))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aRepositoryThatIsNotSearchedIsPointedOut() {
+        site.run(0, "topic create twice --partitions 1");
+        write("twice", "ann", "v-twice");
+        String erase = "topic erase twice --key ann --repo " + directory.resolve("one");
+        site.run(0, "backup run --topic twice --repo " + directory.resolve("one"));
+        assertThat(site.run(0, erase)).doesNotContain("another repository");
+        site.run(0, "backup run --topic twice --repo " + directory.resolve("two"));
+        assertThat(site.run(0, erase)).contains("another repository");
+    }
+
+    @Test
+    void aStandbyIsNotCleanWhileATopicThatItHasSetAsideMayHaveTheRecords() {
+        site.run(0, "topic create again --partitions 1");
+        write("again", "ann", "v-set-aside");
+        try (Site standby = new Site(null)) {
+            standby.run(0, "mirror create aside --topic again --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("again")).hasSize(1));
+            site.run(0, "topic delete again --purge");
+            site.run(0, "topic create again --partitions 1");
+            write("again", "ann", "v-set-aside");
+            write("again", "bob", "v-kept");
+            Site.eventually(() -> standby.run(0, "mirror resync aside --topic again --yes"));
+            Site.eventually(() -> assertThat(standby.read("again")).hasSize(2));
+            site.run(0, "topic erase again --key ann" + YES);
+
+            Site.eventually(
+                    () -> assertThat(site.run(3, "topic erasures again")).contains("again.diverged.1"));
+            standby.run("topic erase again.diverged.1 --key ann" + YES);
+
+            site.run(0, "topic erasures again --wait --timeout 1m");
+            assertThat(new MarkerSearch("v-set-aside").filesUnder(standby.cluster.dataDirectory(1)))
+                    .isEmpty();
+        }
     }
 }

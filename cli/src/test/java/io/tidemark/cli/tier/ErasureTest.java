@@ -141,11 +141,15 @@ class ErasureTest {
             String erased = site.run(
                     3, "topic erase plain table tiered unmatched --reason ticket --yes --key " + CUSTOMER + repo);
             String id = erased.replaceFirst("(?s).*as erasure (\\w+).*", "$1");
-            assertThat(erased).contains("Erased 30 records", "24 in the repository", "broker 3 is fenced");
+            assertThat(erased)
+                    .contains("Erased 30 records", "24 in the repository", "broker 3 is fenced")
+                    .doesNotContain("cannot select");
             assertThat(TOPICS).allSatisfy(topic -> assertThat(
                             site.run(0, "consume " + topic) + site.run(0, "consume " + topic + " --retracted " + id))
                     .doesNotContain(CUSTOMER));
             assertThat(site.run(3, "topic erasures")).containsPattern("broker-3 +pending +it is down");
+            Site.eventually(() -> assertThat(site.run(3, "topic erase table --key " + CUSTOMER + repo))
+                    .contains("compacted topic table is out of sync"));
             site.cluster.start(3);
             assertThat(site.run(0, "topic erasures --wait --timeout 2m"))
                     .contains("replicas", "tier", "standby-", "backup-")
@@ -157,7 +161,8 @@ class ErasureTest {
                     .allSatisfy(place -> assertThat(SEARCH.filesUnder(place)).isEmpty());
             site.run(
                     0,
-                    "backup restore --yes --rename plain=plain2 --rename table=table2 --rename tiered=tiered2" + repo);
+                    "backup restore --yes --topic plain|table|tiered"
+                            + " --rename plain=plain2 --rename table=table2 --rename tiered=tiered2" + repo);
             for (String topic : TOPICS) {
                 List<String> kept = before.get(topic);
                 assertThat(site.read(topic + "2")).isEqualTo(kept);

@@ -51,10 +51,15 @@ final class Site implements AutoCloseable {
     }
 
     Site(@Nullable Path store, EmbeddedCluster.Builder nodes) {
+        this(store, nodes, Duration.ofMillis(100));
+    }
+
+    /** @param checks how often retention and compaction run */
+    Site(@Nullable Path store, EmbeddedCluster.Builder nodes, Duration checks) {
         cluster = nodes.settings(Map.of(
                         "remote.log.storage.url", store == null ? "" : store.toString(),
                         "remote.log.delete.delay.ms", "2000",
-                        "log.retention.check.interval.ms", "100",
+                        "log.retention.check.interval.ms", String.valueOf(checks.toMillis()),
                         "offsets.topic.num.partitions", "1",
                         "transaction.state.log.num.partitions", "1"))
                 .start();

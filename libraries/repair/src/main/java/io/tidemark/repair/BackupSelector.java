@@ -9,12 +9,13 @@ import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordView;
 import io.tidemark.v1.Retraction;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
@@ -26,13 +27,24 @@ final class BackupSelector implements Prune.Selector {
     private final Set<ByteString> lineage;
     private final Set<String> names;
     private final Set<Integer> partitions;
+    private final Set<String> letterTopics;
+    private final DeadLetterSearch letters;
     private final Map<Integer, Selection> byTimeline = new HashMap<>();
+    private final Set<Integer> letterTimelines = new HashSet<>();
 
     /**
      * @param lineage the ids of the topics whose records the chosen ones have
      * @param partitions only these; empty for all
      */
-    BackupSelector(Scope scope, List<Retraction> rows, Set<ByteString> lineage, Set<Integer> partitions) {
+    BackupSelector(
+            Scope scope,
+            List<Retraction> rows,
+            Set<ByteString> lineage,
+            Set<Integer> partitions,
+            Set<String> letterTopics,
+            DeadLetterSearch letters) {
+        this.letterTopics = letterTopics;
+        this.letters = letters;
         this.scope = scope;
         this.rows = rows;
         this.lineage = lineage;
@@ -54,8 +66,11 @@ final class BackupSelector implements Prune.Selector {
         boolean isChosen = ErasurePlan.namesOffsets(scope.selection())
                 ? isLatest && scope.topicIds().contains(topicId)
                 : lineage.contains(topicId) || RelatedTopics.isFormer(topic.name(), names);
+        if (letterTopics.contains(topic.name())) {
+            letterTimelines.add(timeline.id());
+        }
         if (!isChosen || !(partitions.isEmpty() || partitions.contains(timeline.partition()))) {
-            return false;
+            return letterTimelines.contains(timeline.id());
         }
         byTimeline.put(
                 timeline.id(),
@@ -66,8 +81,17 @@ final class BackupSelector implements Prune.Selector {
     @Override
     public LongPredicate offsets(Timeline timeline, ArrivedBatch stored) {
         boolean isExact = RecordBatch.baseOffset(stored.batch()) >= timeline.approximateEndOffset();
-        long[] selected = Objects.requireNonNull(byTimeline.get(timeline.id()))
-                .offsetsIn(new LogBatch(stored.batch(), stored.arrivalMs(), isExact, -1, false));
-        return offset -> Arrays.binarySearch(selected, offset) >= 0;
+        LogBatch batch = new LogBatch(stored.batch(), stored.arrivalMs(), isExact, -1, false);
+        Selection selection = byTimeline.get(timeline.id());
+        long[] selected = selection == null ? new long[0] : selection.offsetsIn(batch);
+        Set<Long> ofLetters = new HashSet<>();
+        if (letterTimelines.contains(timeline.id())) {
+            for (RecordView record : batch.records()) {
+                if (letters.isOfErased(record)) {
+                    ofLetters.add(record.offset());
+                }
+            }
+        }
+        return offset -> Arrays.binarySearch(selected, offset) >= 0 || ofLetters.contains(offset);
     }
 }

@@ -10,18 +10,28 @@ import io.tidemark.wire.SpanOffsets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Finds the dead letters of erased records, by the headers that name their origin. */
+/** Finds the dead letters of erased records, by the headers that name their origin. A letter can outlast its record, so its own key and headers count too. */
 final class DeadLetterSearch {
     private static final String PREFIX = "__dlq.errors.";
 
     /** By topic name and partition. */
     private final Map<List<String>, List<SpanOffsets>> erased = new HashMap<>();
 
+    private final Content content;
+    /** The origins whose letters the content selects. */
+    private final Set<List<String>> searched = new HashSet<>();
+
     /** @param rows erasures with the names of their topics */
-    DeadLetterSearch(List<Retraction> rows) {
+    DeadLetterSearch(List<Retraction> rows, Scope scope) {
+        this.content = scope.selection().content();
+        if (ErasurePlan.isByContentAlone(scope.selection())) {
+            scope.partitions().forEach(each -> searched.add(List.of(each.topic(), String.valueOf(each.partition()))));
+        }
         for (Retraction row : rows) {
             for (RetractedSpan span : row.getSpansList()) {
                 erased.computeIfAbsent(
@@ -56,7 +66,7 @@ final class DeadLetterSearch {
     }
 
     /** A letter of a letter has these headers twice. */
-    private boolean isOfErased(RecordView record) {
+    boolean isOfErased(RecordView record) {
         Map<String, String> origin = new HashMap<>();
         for (RecordHeader header : record.headers()) {
             byte[] value = header.value();
@@ -65,13 +75,12 @@ final class DeadLetterSearch {
             }
             String text = new String(value, StandardCharsets.UTF_8);
             origin.put(header.key().substring(PREFIX.length()), text);
-            if (header.key().equals(PREFIX + "offset")
-                    && text.matches("\\d{1,18}")
-                    && erased
-                            .getOrDefault(
-                                    List.of(origin.getOrDefault("topic", ""), origin.getOrDefault("partition", "")),
-                                    List.of())
-                            .stream()
+            if (!header.key().equals(PREFIX + "offset") || !text.matches("\\d{1,18}")) {
+                continue;
+            }
+            List<String> partition = List.of(origin.getOrDefault("topic", ""), origin.getOrDefault("partition", ""));
+            if ((searched.contains(partition) && content.matches(record))
+                    || erased.getOrDefault(partition, List.of()).stream()
                             .anyMatch(span -> span.has(Long.parseLong(text)))) {
                 return true;
             }

@@ -16,6 +16,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
 import io.tidemark.wire.TopicStates;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An erasure whose records have been found. Nothing changes before {@link #apply}. */
 public final class ErasurePlan {
+    /** Ends the id of the rows for an erasure's dead letters. */
+    static final String LETTERS = "-letters";
+
     private static final int ID_CHARS = 12;
     private static final int REPORTS_MAX = 500;
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
@@ -48,6 +52,7 @@ public final class ErasurePlan {
     private final Set<Integer> partitionNumbers;
 
     private final Scope scope;
+    private final Set<String> letterTopics;
     private final Findings findings;
     private final List<Retraction> rows;
     private final long backupRecords;
@@ -85,14 +90,16 @@ public final class ErasurePlan {
         // The search can take long, so a refusal of the topics or the user comes first.
         target.retractions.validate(
                 RETRACT, scope.topicIds().stream().map(this::empty).toList());
+        this.letterTopics = letterTopics();
         this.findings = search(scope);
         requireReverted();
         this.backupRecords = repository == null ? 0 : Prune.countErased(repository, selector(List.of()));
-        if (findings.counts.isEmpty() && backupRecords == 0 && erasures().isEmpty()) {
+        boolean findsNothing =
+                findings.counts.isEmpty() && backupRecords == 0 && deadLetters().isEmpty();
+        if (findsNothing && erasures().isEmpty()) {
             throw scope.nothingMatches(findings);
         }
-        this.rows =
-                findings.counts.isEmpty() && backupRecords == 0 ? List.of() : inEveryTopic(rows(scope, findings, id));
+        this.rows = findsNothing ? List.of() : inEveryTopic(rows(scope, findings, id));
         noteOtherCopies();
     }
 
@@ -160,15 +167,22 @@ public final class ErasurePlan {
         return found;
     }
 
-    /** Replicas compact independently, so they could disagree on the value that an erased one leaves to its key. */
-    private void requireReverted() {
-        Selection selection = scope.selection();
-        Content content = selection.content();
-        if (!content.keys().isEmpty()
-                && content.headers().isEmpty()
+    /** Whether it has every record with some keys or headers, whenever and wherever it was written. */
+    static boolean isByContentAlone(Selection selection) {
+        return selection.content().readsRecords()
                 && selection.producerIds().isEmpty()
                 && !selection.isByTime()
-                && !namesOffsets(selection)) {
+                && !namesOffsets(selection);
+    }
+
+    private boolean selectsWholeKeys() {
+        return isByContentAlone(scope.selection())
+                && scope.selection().content().headers().isEmpty();
+    }
+
+    /** Replicas compact independently, so they could disagree on the value that an erased one leaves to its key. */
+    private void requireReverted() {
+        if (selectsWholeKeys()) {
             return;
         }
         Set<String> visible = findings.counts.values().stream()
@@ -178,9 +192,7 @@ public final class ErasurePlan {
         for (TopicDescription topic : chosen(scope)) {
             if (visible.contains(topic.getName())
                     && topic.getStatus().getState() == TopicState.TOPIC_STATE_UNSPECIFIED
-                    && target.admin.describeConfigs(topic.getName()).stream()
-                            .anyMatch(entry -> entry.getName().equals("cleanup.policy")
-                                    && entry.getValue().contains("compact"))) {
+                    && isCompacted(topic)) {
                 throw new RepairException(
                         "topic " + topic.getName() + " is compacted, so nothing was changed; erase whole"
                                 + " keys with --key alone, or first run 'tidemark topic retract' with this selection, which gives"
@@ -189,12 +201,19 @@ public final class ErasurePlan {
         }
     }
 
+    private boolean isCompacted(TopicDescription topic) {
+        return target.admin.describeConfigs(topic.getName()).stream()
+                .anyMatch(entry -> entry.getName().equals("cleanup.policy")
+                        && entry.getValue().contains("compact"));
+    }
+
     private List<Retraction> rows(Scope of, Findings found, String rowId) {
         return found.counts.isEmpty()
                 ? List.of()
                 : found.rows(of.partitions(), rowId, reason, true).stream()
                         .map(row -> row.toBuilder()
                                 .setErased(true)
+                                .setWholeKeys(selectsWholeKeys())
                                 .setFormat(RetractedSpans.FORMAT)
                                 .setPartOf(row.getId().equals(id) ? "" : id)
                                 .build())
@@ -223,7 +242,8 @@ public final class ErasurePlan {
         Set<ByteString> lineage = chosen(scope).stream()
                 .flatMap(topic -> RelatedTopics.lineage(topic).stream())
                 .collect(Collectors.toSet());
-        return new BackupSelector(scope, known, lineage, partitionNumbers);
+        return new BackupSelector(
+                scope, known, lineage, partitionNumbers, letterTopics, new DeadLetterSearch(erasures(), scope));
     }
 
     private void noteOtherCopies() {
@@ -235,15 +255,44 @@ public final class ErasurePlan {
                         + " may have the records until its purge; purge it, or undelete it and erase them there");
             }
         }
-        Set<ByteString> ids = scope.topicIds();
-        if (repository == null
-                && !namesOffsets(scope.selection())
-                && LaggingCopies.recorded(target.admin).getStatusesList().stream()
-                        .anyMatch(status -> ids.contains(status.getTopicId()) && status.getRestorableUntilMs() > 0)) {
-            unsearched.add(
-                    "a backup may have matching records that the cluster has deleted; repeat the command with --repo"
-                            + " for each repository");
+        for (TopicDescription topic : chosen(scope)) {
+            if (topic.getPartitionsList().stream()
+                            .anyMatch(partition -> partition.getIsrCount() < partition.getReplicasCount())
+                    && isCompacted(topic)) {
+                unsearched.add("a replica of the compacted topic " + topic.getName()
+                        + " is out of sync, and may keep older values that the"
+                        + " leader no longer has; let it catch up before you erase, or reassign it away afterwards");
+            }
         }
+        if (!namesOffsets(scope.selection())) {
+            noteRepositories();
+        }
+    }
+
+    /** Nothing records which repositories an earlier command has searched, so another one is only a warning. */
+    private void noteRepositories() {
+        Set<ByteString> ids = scope.topicIds();
+        List<BackupStatus> statuses = LaggingCopies.recorded(target.admin).getStatusesList().stream()
+                .filter(status -> ids.contains(status.getTopicId()) && status.getRestorableUntilMs() > 0)
+                .toList();
+        String advice =
+                " may have matching records that the cluster has deleted; repeat the command with --repo for each repository";
+        if (repository == null && !statuses.isEmpty()) {
+            unsearched.add("a backup" + advice);
+        } else if (repository != null) {
+            String own = copyName(repository);
+            if (statuses.stream()
+                    .flatMap(status -> ErasedCopies.of(status).stream())
+                    .anyMatch(copy -> copy.getName().startsWith(ErasedCopies.BACKUP)
+                            && !copy.getDismissed()
+                            && !copy.getName().equals(own))) {
+                findings.warnings.add("another repository" + advice + ", because its prune does not search for them");
+            }
+        }
+    }
+
+    private static String copyName(Repository repository) {
+        return ErasedCopies.backup(ClusterSource.locationId(repository.location()));
     }
 
     /** What the selection matches in the cluster. */
@@ -306,30 +355,36 @@ public final class ErasurePlan {
         return fenced;
     }
 
+    /** The default ones of the topics, and all that groups name. */
+    private Set<String> letterTopics() {
+        Set<String> names = new TreeSet<>();
+        try (var groups = target.groups.get()) {
+            groups.listGroupConfigs()
+                    .getGroupsList()
+                    .forEach(group -> names.add(group.getConfigsOrDefault(DEAD_LETTER_TOPIC, "")));
+        }
+        chosen(scope).forEach(topic -> names.add(topic.getName() + ReservedNames.DEAD_LETTER_SUFFIX));
+        return names;
+    }
+
     /** No new letter gets a copy of an erased record, so the search follows the erasure. */
     private List<Retraction> deadLetters() {
-        Set<String> names;
-        try (var groups = target.groups.get()) {
-            names = groups.listGroupConfigs().getGroupsList().stream()
-                    .map(group -> group.getConfigsOrDefault(DEAD_LETTER_TOPIC, ""))
-                    .collect(Collectors.toSet());
-        }
         List<TransferPartition> partitions = topics.stream()
-                .filter(topic -> names.contains(topic.getName()))
+                .filter(topic -> letterTopics.contains(topic.getName()))
                 .flatMap(topic -> LogScanner.partitionsOf(topic).stream())
                 .toList();
-        ListedRecords letters = new DeadLetterSearch(erasures()).run(target.scanner, partitions);
+        ListedRecords letters = new DeadLetterSearch(erasures(), scope).run(target.scanner, partitions);
         if (letters.count() == 0) {
             return List.of();
         }
         Scope wanted =
                 new Scope(partitions, Selection.ofAll(Set.of()).with(new Content(Set.of(), Map.of(), letters)), true);
-        return rows(wanted, search(wanted), id + "-letters");
+        return rows(wanted, search(wanted), id + LETTERS);
     }
 
     /** Tells the cluster which erasures a prune has carried out. */
     public static void confirm(Admin admin, Repository repository, Prune.Outcome outcome) {
-        String name = ErasedCopies.backup(ClusterSource.locationId(repository.location()));
+        String name = copyName(repository);
         List<BackupStatus> reports = outcome.erased().entrySet().stream()
                 .map(topic -> BackupStatus.newBuilder()
                         .setTopicId(TopicIds.bytes(topic.getKey()))

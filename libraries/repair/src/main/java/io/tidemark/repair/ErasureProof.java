@@ -67,7 +67,7 @@ public final class ErasureProof {
         brokers = admin.describeCluster().getBrokersList();
     }
 
-    /** Oldest first; of one topic, unless the name is empty. */
+    /** Oldest first; of one topic and its dead letters, unless the name is empty. */
     public List<Erasure> erasures(String topic) {
         Map<List<Object>, Retraction> joined = new LinkedHashMap<>();
         for (Retraction row : rows(topic)) {
@@ -89,8 +89,14 @@ public final class ErasureProof {
     }
 
     private List<Retraction> rows(String topic) {
+        Set<String> own = rows.stream()
+                .filter(row -> row.getTopic().equals(topic))
+                .map(RetractedSpans::idOf)
+                .collect(Collectors.toSet());
         return rows.stream()
-                .filter(row -> topic.isEmpty() || row.getTopic().equals(topic))
+                .filter(row -> topic.isEmpty()
+                        || row.getTopic().equals(topic)
+                        || (row.getId().contains(ErasurePlan.LETTERS) && own.contains(row.getPartOf())))
                 .filter(row -> row.getUnconfirmed() || live.contains(row.getTopicId()) || isDeleted(row))
                 .toList();
     }

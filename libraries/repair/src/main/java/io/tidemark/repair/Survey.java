@@ -162,7 +162,7 @@ final class Survey {
                     + " had transactions and was restored below feature level 12, their records count as plain writes;"
                     + " check the first and last offsets");
         }
-        if (findings.abortedUnseen > 0) {
+        if (findings.abortedUnseen > 0 && !scanner.readsAborted) {
             findings.warnings.add("keys and headers cannot select among " + findings.abortedUnseen
                     + " aborted records, which Kafka's consumers get unless they set read_committed; to hide bad ones,"
                     + " filter 'tidemark consume --isolation-level read_uncommitted -o json' for --records");
