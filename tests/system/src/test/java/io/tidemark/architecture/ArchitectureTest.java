@@ -29,6 +29,7 @@ import io.tidemark.engine.memory.Budget;
 import io.tidemark.engine.memory.Ledger;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.warning.Names;
+import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.LogForks;
 import io.tidemark.wire.OffsetGaps;
 import io.tidemark.wire.PeakTraffic;
@@ -135,6 +136,7 @@ class ArchitectureTest {
             PeakTraffic.class,
             RetractedSpans.class,
             RetractionParts.class,
+            ErasedCopies.class,
             ArrivalStamp.class,
             TopicStates.class);
 
