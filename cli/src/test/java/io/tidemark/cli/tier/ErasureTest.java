@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -164,7 +165,7 @@ class ErasureTest {
                     "backup restore --yes --topic plain|table|tiered"
                             + " --rename plain=plain2 --rename table=table2 --rename tiered=tiered2" + repo);
             for (String topic : TOPICS) {
-                List<String> kept = before.get(topic);
+                List<String> kept = Objects.requireNonNull(before.get(topic));
                 assertThat(site.read(topic + "2")).isEqualTo(kept);
                 assertThat(site.read(topic)).startsWith(kept.toArray(String[]::new));
                 assertThat(standby.read(topic)).startsWith(kept.toArray(String[]::new));

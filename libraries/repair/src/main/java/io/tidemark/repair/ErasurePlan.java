@@ -259,9 +259,10 @@ public final class ErasurePlan {
             if (topic.getPartitionsList().stream()
                             .anyMatch(partition -> partition.getIsrCount() < partition.getReplicasCount())
                     && isCompacted(topic)) {
-                unsearched.add("a replica of the compacted topic " + topic.getName()
-                        + " is out of sync, and may keep older values that the"
-                        + " leader no longer has; let it catch up before you erase, or reassign it away afterwards");
+                unsearched.add(
+                        "a replica of the compacted topic " + topic.getName()
+                                + " is out of sync, and may keep older values that the"
+                                + " leader no longer has; let it catch up before you erase, or have it copy the partition again afterwards");
             }
         }
         if (!namesOffsets(scope.selection())) {
