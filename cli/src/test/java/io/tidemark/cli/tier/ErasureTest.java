@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.tier;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -166,11 +165,7 @@ class ErasureTest {
                     "backup restore --yes --topic plain|table|tiered"
                             + " --rename plain=plain2 --rename table=table2 --rename tiered=tiered2" + repo);
             for (String topic : TOPICS) {
-<<<<<<< HEAD
-                List<String> kept = requireNonNull(before.get(topic));
-=======
                 List<String> kept = Objects.requireNonNull(before.get(topic));
->>>>>>> proof
                 assertThat(site.read(topic + "2")).isEqualTo(kept);
                 assertThat(site.read(topic)).startsWith(kept.toArray(String[]::new));
                 assertThat(standby.read(topic)).startsWith(kept.toArray(String[]::new));
