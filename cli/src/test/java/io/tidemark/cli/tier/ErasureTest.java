@@ -103,6 +103,16 @@ class ErasureTest {
         return read.size();
     }
 
+    private static void fill(Site site, Site standby) {
+        site.run(0, "topic create plain --partitions 1");
+        site.run(0, "topic create table --partitions 1 --config cleanup.policy=compact");
+        site.run(0, "topic create tiered --partitions 1" + Site.TIERED);
+        site.run(0, "topic create unmatched --partitions 1");
+        standby.run(0, "mirror create dr --source " + site.cluster.bootstrapServers());
+        writeEveryKind(site);
+        site.write("tiered", "filler", 30);
+    }
+
     private static Stream<Path> disks(Site site) {
         return site.cluster.nodeIds().stream().map(site.cluster::dataDirectory);
     }
@@ -113,13 +123,7 @@ class ErasureTest {
         try (Site site = new Site(
                         directory.resolve("tier"), EmbeddedCluster.builder().nodes(3));
                 Site standby = new Site(null)) {
-            site.run(0, "topic create plain --partitions 1");
-            site.run(0, "topic create table --partitions 1 --config cleanup.policy=compact");
-            site.run(0, "topic create tiered --partitions 1" + Site.TIERED);
-            site.run(0, "topic create unmatched --partitions 1");
-            standby.run(0, "mirror create dr --source " + site.cluster.bootstrapServers());
-            writeEveryKind(site);
-            site.write("tiered", "filler", 30);
+            fill(site, standby);
             await().atMost(PATIENCE)
                     .until(() -> !SEARCH.filesUnder(directory.resolve("tier")).isEmpty());
             site.run(0, "backup run" + repo);
