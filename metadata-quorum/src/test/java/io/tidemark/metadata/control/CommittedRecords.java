@@ -3,6 +3,8 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.AlterPartitions;
 import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
@@ -17,7 +19,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommittedRecords {
     private final Map<PartitionKey, SortedSet<Integer>> holders = new TreeMap<>();
-    /** The topics that have committed records without an fsync, which a power failure can take. */
-    private final Set<UUID> everUnflushed = new HashSet<>();
+    /** The partitions that have committed records without an fsync, which a power failure can take until a leader confirms them. */
+    private final Set<PartitionKey> unflushed = new HashSet<>();
 
     void onStep(ClusterImage before, ClusterCommand command, boolean done, ClusterImage after) {
-        after.topics().keySet().stream()
-                .filter(id -> TopicConfigs.of(after, id).durability() != Durability.FLUSHED)
-                .forEach(everUnflushed::add);
         if (done && command instanceof RegisterBroker registration) {
             lose(before, registration);
         }
@@ -50,6 +48,9 @@ final class CommittedRecords {
         after.topics().values().forEach(topic -> {
             for (int number = 0; number < topic.partitions().size(); number++) {
                 PartitionKey key = new PartitionKey(topic.topicId(), number);
+                if (TopicConfigs.of(after, key.topicId()).durability() != Durability.FLUSHED) {
+                    unflushed.add(key);
+                }
                 step(key, before.partition(key), topic.partitions().get(number));
             }
         });
@@ -59,6 +60,9 @@ final class CommittedRecords {
     private void join(IsrProposal proposal, ClusterImage after) {
         PartitionImage now = after.partition(proposal.partition());
         if (now != null && now.partitionEpoch() == proposal.partitionEpoch() + 1) {
+            if (proposal.recovery() == RecoveryState.RECOVERED && after.featureLevel() >= FeatureLevel.SAFE_DEFAULTS) {
+                unflushed.remove(proposal.partition());
+            }
             holders.computeIfPresent(proposal.partition(), (same, held) -> {
                 proposal.newIsr().forEach(member -> held.add(member.brokerId()));
                 return held;
@@ -73,7 +77,7 @@ final class CommittedRecords {
             return;
         }
         holders.forEach((key, held) -> {
-            if ((registration.lossy() && everUnflushed.contains(key.topicId()))
+            if ((registration.lossy() && unflushed.contains(key))
                     || registration.uncleanPartitions().contains(key)) {
                 held.remove(registration.brokerId());
             }
