@@ -3,16 +3,16 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.image.RecoveryState;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.AlterPartitions;
 import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.ClusterCommand.ReportFailedReplicas;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.RecoveryState;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -82,7 +82,8 @@ record ReversalCheck(SortedMap<String, String> causes, boolean lasting) {
             if (check.lasting || nowMs >= deadlineMs) {
                 return check.lines();
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS + seen.getPartitionsCount() / PARTITIONS_PER_MS));
+            LockSupport.parkNanos(
+                    TimeUnit.MILLISECONDS.toNanos(POLL_MS + seen.getPartitionsCount() / PARTITIONS_PER_MS));
         }
     }
 
