@@ -126,7 +126,7 @@ public final class BackupBenchmark implements Callable<Integer> {
         double produceSeconds = (System.nanoTime() - startNanos) / 1e9;
         RoundTrip.Turn turn = new RoundTrip(cluster, topic, records, repository).run();
         cluster.deleteTopic(topic.name());
-        double baselineSeconds = CompressAndHash.seconds(repository);
+        double baselineSeconds = CompressAndHash.seconds(turn.repository());
         double megabytes = turn.megabytes();
         return String.format(
                 Locale.ROOT,

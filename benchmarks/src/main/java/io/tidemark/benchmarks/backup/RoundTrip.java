@@ -11,7 +11,7 @@ import java.util.UUID;
 
 /** Backs a topic up into a new repository, restores it under another name, and deletes that copy. */
 record RoundTrip(TidemarkSystem cluster, TopicSpec topic, long records, Path repositories) {
-    record Turn(double megabytes, double compression, double backupSeconds, double restoreSeconds) {}
+    record Turn(Path repository, double megabytes, double compression, double backupSeconds, double restoreSeconds) {}
 
     Turn run() throws IOException, InterruptedException {
         // A backup refuses a location that it has used, if that is empty now.
@@ -28,6 +28,7 @@ record RoundTrip(TidemarkSystem cluster, TopicSpec topic, long records, Path rep
         }
         double bytes = backup.json().get("readBytes").getAsDouble();
         return new Turn(
+                repository,
                 bytes / 1e6,
                 bytes / backup.json().get("storedBytes").getAsDouble(),
                 backup.seconds(),
