@@ -39,6 +39,7 @@ final class KeyHistory {
     private long expiryEndOffset;
     private long holeEndOffset;
     private long lastBadOffset = -1;
+    private long firstVisibleMs = Long.MAX_VALUE;
 
     /** What a record holds for its key. Compared by identity. */
     static final class Value {
@@ -85,6 +86,8 @@ final class KeyHistory {
         /** Of the latest record, unless that is selected. */
         RevertMark mark = RevertMark.NONE;
 
+        long arrivalMs;
+
         boolean isRevert() {
             return mark.isPresent();
         }
@@ -125,9 +128,8 @@ final class KeyHistory {
                 if (!isBad) {
                     continue;
                 }
-            } else if (isOfLog && isBad && !selection.selects(batch, record)) {
-                repetitions.hide(record.offset(), record.offset() + 1, batch);
-                repetitions.keep(batch.producerId());
+            } else if (isOfLog && isBad) {
+                onVisible(batch, record);
             }
             // To select only a revert's own record is to take that revert back.
             if (mark.isPresent() && (!isBad || selection.selects(mark.origin(), record))) {
@@ -144,6 +146,7 @@ final class KeyHistory {
                     bytes += ENTRY_BYTES + name.remaining();
                 }
                 key.mark = isBad ? RevertMark.NONE : mark;
+                key.arrivalMs = batch.arrivalMs();
                 key.lastBadOffset = record.offset();
                 key.intactFromOffset = record.offset();
                 lastBadOffset = Math.max(lastBadOffset, record.offset());
@@ -152,6 +155,24 @@ final class KeyHistory {
             }
         }
         return !isFull();
+    }
+
+    private void onVisible(LogBatch batch, RecordView selected) {
+        firstVisibleMs = Math.min(firstVisibleMs, batch.arrivalMs());
+        if (!selection.selects(batch, selected)) {
+            repetitions.hide(selected.offset(), selected.offset() + 1, batch);
+            repetitions.keep(batch.producerId());
+        }
+    }
+
+    /** When the first selected record that is not hidden yet arrived; {@link Long#MAX_VALUE} if there is none. */
+    long firstVisibleMs() {
+        return firstVisibleMs;
+    }
+
+    /** When a key's latest record arrived. */
+    long arrivalMs(ByteBuffer key) {
+        return Objects.requireNonNull(keys.get(key)).arrivalMs;
     }
 
     /** Where step 1 has ended in the log. */

@@ -93,13 +93,14 @@ public final class RevertPlan implements AutoCloseable {
             }
             shared.flush();
         }
+        problems.judgeReverts();
         plan.values().removeIf(keys -> keys.total() == 0);
         target.operator.clearProgress();
     }
 
     /** Whether it has found no key, and none can be missing. */
     boolean isEmpty() {
-        return plan.isEmpty() && problems.lackingKeys.isEmpty();
+        return plan.isEmpty() && problems.losses().isEmpty();
     }
 
     /** The latest records of the keys that stay as they are. */
@@ -214,12 +215,11 @@ public final class RevertPlan implements AutoCloseable {
             if (options.lost() == Lost.skip) {
                 history.unknownKeys().forEach(key -> skipped.add(partition.byName(), history.lastOffset(key)));
             }
-            counts[2] += history.unknownKeys().size();
             history.suspects()
                     .map(Producers::label)
                     .filter(id -> suspects.size() < Producers.TRACKED_MAX)
                     .forEach(suspects::add);
-            problems.addLosses(partition, history);
+            counts[2] += problems.addLosses(partition, history);
             target.operator.progress("Found " + LongStream.of(counts).sum() + " keys in " + partition);
         });
         return new Keys(partition.topic(), partition.partition(), counts[0], counts[1], counts[2]);

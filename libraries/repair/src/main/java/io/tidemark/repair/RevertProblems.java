@@ -25,6 +25,12 @@ final class RevertProblems {
     /** Partitions whose end could not be read. */
     final Set<String> unread = new TreeSet<>();
 
+    /** Reverted keys for which compaction has removed the proof that the revert overwrote no newer value. */
+    private final Keys unconfirmed = new Keys();
+
+    private long lastRevertMs;
+    private long firstVisibleMs = Long.MAX_VALUE;
+
     /** The first keys with one problem, and the partitions of all. */
     static final class Keys {
         private static final int NAMED_MAX = 10;
@@ -48,10 +54,35 @@ final class RevertProblems {
         }
     }
 
-    void addLosses(TransferPartition partition, KeyHistory history) {
-        history.unknownKeys().forEach(key -> lost.add(partition, key));
+    /** Returns how many keys are lost whatever the other partitions have. */
+    long addLosses(TransferPartition partition, KeyHistory history) {
+        long count = 0;
+        firstVisibleMs = Math.min(firstVisibleMs, history.firstVisibleMs());
+        for (ByteBuffer key : history.unknownKeys()) {
+            if (history.isReverted(key)) {
+                unconfirmed.add(partition, key);
+                lastRevertMs = Math.max(lastRevertMs, history.arrivalMs(key));
+            } else {
+                lost.add(partition, key);
+                count++;
+            }
+        }
         if (history.mayLackKeys()) {
             lackingKeys.add(partition.toString());
+        }
+        return count;
+    }
+
+    /**
+     * Call it after the last partition. A repair hides its records before it writes, so reverts that precede every visible one belong
+     * to an earlier incident. Others may be of an interrupted run.
+     */
+    void judgeReverts() {
+        if (firstVisibleMs == Long.MAX_VALUE || lastRevertMs >= firstVisibleMs) {
+            lost.partitions.addAll(unconfirmed.partitions);
+            unconfirmed.names.stream()
+                    .limit((long) Keys.NAMED_MAX - lost.names.size())
+                    .forEach(lost.names::add);
         }
     }
 

@@ -131,6 +131,28 @@ class KeySearchTest {
     }
 
     @Test
+    void aRevertIsInDoubtOnlyIfItFollowsTheVisibleSelectedRecords() {
+        log.write(9, 110, "a=bad", "b=bad");
+        log.revert(120, "a", 2);
+        log.revert(120, "b", 2);
+        log.write(1, 130, "a=newer");
+        log.compact(log.endOffset());
+        assertThat(losses()).as("a repetition").singleElement().asString().contains("the key b in orders-0");
+
+        log.write(1, 140, "c=1");
+        log.write(9, 150, "c=bad");
+        assertThat(losses()).as("a later incident").isEmpty();
+    }
+
+    private List<String> losses() {
+        RevertProblems problems = new RevertProblems();
+        new KeySearch(log::run, FakeLog.PARTITION, BAD, List.of(), null)
+                .run(KeySearch.BYTES_MAX, history -> problems.addLosses(FakeLog.PARTITION, history));
+        problems.judgeReverts();
+        return problems.losses().stream().map(loss -> loss.getMessage()).toList();
+    }
+
+    @Test
     void ignoresTheHeaderOfARevertThatAnApplicationHasReplayed() {
         KeyHistory.Value good = FakeLog.valueOf(log.write(1, 10, "a=1"));
         log.write(9, 110, "a=bad");
