@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Serves nearby consumers from a follower (KIP-392), up to the high watermark that it knows. It never reports an offset
  * as out of range, since only the leader can decide that.
@@ -8,12 +10,14 @@ package io.tidemark.engine.replication;
 final class FollowerReads {
     private final int brokerId;
     private final ReplicaLog log;
+    private final BooleanSupplier hasLease;
     private final PendingFetches pending = new PendingFetches();
     private PartitionAssignment assignment;
     /** Whether this epoch's leader has confirmed the high watermark. Until then it may cover divergent records. */
     private boolean isHighWatermarkConfirmed;
 
-    FollowerReads(int brokerId, ReplicaLog log, PartitionAssignment assignment) {
+    FollowerReads(int brokerId, ReplicaLog log, PartitionAssignment assignment, BooleanSupplier hasLease) {
+        this.hasLease = hasLease;
         this.brokerId = brokerId;
         this.log = log;
         this.assignment = assignment;
@@ -50,7 +54,17 @@ final class FollowerReads {
     }
 
     void onTick(long nowMs, Effects out) {
-        pending.takeConsumers(fetch -> fetch.deadlineMs() <= nowMs, fetch -> serve(fetch, out));
+        pending.takeConsumers(fetch -> fetch.deadlineMs() <= nowMs || isCutOff(), fetch -> serve(fetch, out));
+    }
+
+    /** Whether it needs no tick before the deadline of a fetch. */
+    boolean isQuiet() {
+        return pending.size() == 0 || !isCutOff();
+    }
+
+    /** Such a follower may never get the next record. */
+    private boolean isCutOff() {
+        return !hasLease.getAsBoolean() || !assignment.isr().contains(brokerId);
     }
 
     void onCancelled(long replyToken) {
@@ -82,6 +96,11 @@ final class FollowerReads {
         }
         long endOffset = readableEnd(fetch.readsCommitted());
         boolean isEmpty = fetch.fetchOffset() >= endOffset;
+        if (isEmpty && isCutOff()) {
+            // An error would not do: older versions of librdkafka then stay with this replica.
+            out.emit(new Effect.RedirectRead(fetch.replyToken(), assignment.leader(), assignment.leaderEpoch()));
+            return;
+        }
         out.emit(new Effect.ServeFetch(
                 fetch.replyToken(),
                 fetch.fetchOffset(),

@@ -325,7 +325,8 @@ final class LeaderReads {
      * An in-sync, eligible replica near the consumer that holds the offset, unless this leader is near it (KIP-392).
      */
     private int nearerReplica(FetchInput.Consumer fetch) {
-        if (fetch.nearReplicas().contains(leadership.config.brokerId())) {
+        // While the quorum is down, followers have no lease either, and would send the consumer back.
+        if (fetch.nearReplicas().contains(leadership.config.brokerId()) || !leadership.isLeaseValid()) {
             return NONE;
         }
         for (int replica : fetch.nearReplicas()) {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +55,17 @@ final class PartitionFollower {
 
     private boolean alarmed;
 
-    PartitionFollower(ReplicationConfig config, ReplicaLog log, RequestIds numbering, PartitionAssignment assignment) {
+    PartitionFollower(
+            ReplicationConfig config,
+            ReplicaLog log,
+            RequestIds numbering,
+            PartitionAssignment assignment,
+            BooleanSupplier hasLease) {
         this.config = config;
         this.log = log;
         this.numbering = numbering;
         this.assignment = assignment;
-        this.reads = new FollowerReads(config.brokerId(), log, assignment);
+        this.reads = new FollowerReads(config.brokerId(), log, assignment, hasLease);
         this.openTransactions = new OpenTransactionCheck(config.brokerId(), log);
         this.verification = new LogVerification(log);
         this.pacing = new FetchPacing(log);
@@ -179,7 +185,7 @@ final class PartitionFollower {
 
     /** Whether it needs no tick before its next input. */
     boolean isQuiet() {
-        return !pacing.isWaiting();
+        return !pacing.isWaiting() && reads.isQuiet();
     }
 
     long retryAtMs() {

@@ -468,7 +468,7 @@ public final class PartitionReplica {
             leader = new PartitionLeader(leadership, numbering);
             leader.begin(nowMs, out);
         } else if (next.leader() >= 0 && next.replicas().contains(config.brokerId())) {
-            follower = new PartitionFollower(config, log, numbering, next);
+            follower = new PartitionFollower(config, log, numbering, next, () -> leaseValid);
             follower.begin(out);
         } else {
             out.emit(new Effect.StopFetching());
