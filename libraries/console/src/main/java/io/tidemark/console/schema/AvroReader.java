@@ -6,8 +6,6 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.Writer;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -160,7 +158,7 @@ final class AvroReader implements PayloadReader {
             if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
                     && bytes.length > 0
                     && bytes.length <= DECIMAL_BYTES_MAX) {
-                out.value(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+                out.jsonValue(PayloadReader.decimal(bytes, decimal.getScale()));
             } else if (schema.getLogicalType() instanceof LogicalTypes.Uuid && bytes.length == 2 * Long.BYTES) {
                 ByteBuffer halves = ByteBuffer.wrap(bytes);
                 out.value(new UUID(halves.getLong(), halves.getLong()).toString());

@@ -188,6 +188,17 @@ final class ProtoFiles {
                 message.addOneofDeclBuilder().setName("_" + field.getName());
             }
         }
+        // A schema that was printed from a descriptor declares the entries of its maps. Without both fields it is no
+        // map.
+        if (element.getOptions().stream()
+                        .anyMatch(option -> option.getName().equals("map_entry")
+                                && option.getValue().equals("true"))
+                && message.getFieldList().stream()
+                        .map(field -> field.getName() + field.getNumber())
+                        .toList()
+                        .equals(List.of("key1", "value2"))) {
+            message.getOptionsBuilder().setMapEntry(true);
+        }
         return message.build();
     }
 

@@ -17,8 +17,6 @@ import com.google.protobuf.WireFormat;
 import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
 import java.io.StringReader;
-import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +103,7 @@ record ProtobufJson(JsonFormat.Printer printer, TypeRegistry types, boolean show
                 && decimal.getField(scale) instanceof Integer places
                 && !digits.isEmpty()
                 && digits.size() <= PayloadReader.DECIMAL_BYTES_MAX) {
-            out.value(new BigDecimal(new BigInteger(digits.toByteArray()), places));
+            out.jsonValue(PayloadReader.decimal(digits.toByteArray(), places));
             return true;
         }
         return false;

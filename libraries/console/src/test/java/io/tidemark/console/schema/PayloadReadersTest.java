@@ -13,6 +13,7 @@ import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.util.JsonFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.util.List;
@@ -154,6 +155,33 @@ class PayloadReadersTest {
 
         assertThat(protobuf(total, true)).contains("'total':19.99");
         assertThat(protobuf(total, false)).contains("'total':{'value':'B88=','precision':38,'scale':2}");
+    }
+
+    @Test
+    void smallDecimalsHaveNoExponent() throws IOException {
+        Schema amount = schema("['null',{'type':'bytes','logicalType':'decimal','precision':38,'scale':8}]");
+
+        assertThat(avro(amount, ByteBuffer.wrap(new byte[] {0}))).isEqualTo("0.00000000");
+        assertThat(avro(amount, ByteBuffer.wrap(new byte[] {25}))).isEqualTo("0.00000025");
+        assertThat(protobuf(field(6, ByteString.fromHex("0a0119" + "1808")), true))
+                .contains("'total':0.00000025");
+        assertThat(protobuf(field(6, ByteString.fromHex("0a0119" + "18ffffffff07")), true))
+                .contains("'total':2.5E-2147483646");
+    }
+
+    @Test
+    void aMapWhoseEntryIsDeclaredIsAnObject() throws IOException {
+        SchemaText declared = new SchemaText("", "PROTOBUF", """
+                syntax = "proto3";
+                message M {
+                  repeated TagsEntry tags = 1;
+                  message TagsEntry { option map_entry = true; string key = 1; int32 value = 2; }
+                }""");
+
+        assertThat(json(
+                        new ProtobufReader(List.of(declared), new FullNames(), false),
+                        ByteString.fromHex("00" + "0a05" + "0a0161" + "1007").toByteArray()))
+                .isEqualTo("{'tags':{'a':7}}");
     }
 
     private static ByteString field(int number, ByteString content) {
