@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description =
-                "Show the restorable time windows and the gaps of each topic. Needs no cluster. Exits with 3 if it finds that objects are missing, or a --topic pattern matches nothing.",
+                "Show the restorable time windows and the gaps of each topic. Needs no cluster. Exits with 3 if it finds that objects are missing or archived, or a --topic pattern matches nothing.",
         footer = {"", "Example:", "  tidemark backup list --repo /mnt/backup"})
 final class BackupList implements Callable<Integer> {
     private final Session session;
@@ -78,7 +78,8 @@ final class BackupList implements Callable<Integer> {
                     .filter(topic ->
                             filter == null || filter.matcher(topic.name()).matches())
                     .toList();
-            List<String> missing = repository.findMissingObjects();
+            Repository.Unavailable unavailable = repository.findUnavailableObjects();
+            List<String> missing = unavailable.missing();
             Listing listing = new Listing(
                     repository.id(),
                     repository.clusterId(),
@@ -97,12 +98,15 @@ final class BackupList implements Callable<Integer> {
                                 + BackupText.count(missing.size(), "object") + ", such as " + missing.get(0)
                                 + ". Run 'tidemark backup verify' to list the lost offsets.");
             }
+            unavailable.archived().ifPresent(session.terminal()::warn);
             List<Pattern> unmatched = selection.patterns().stream()
                     .filter(pattern -> topics.stream().map(TopicHistory::name).noneMatch(pattern.asMatchPredicate()))
                     .toList();
             unmatched.forEach(pattern ->
                     session.terminal().warn("The backup has no topic whose whole name matches " + pattern + "."));
-            return missing.isEmpty() && unmatched.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return missing.isEmpty() && unavailable.archived().isEmpty() && unmatched.isEmpty()
+                    ? ExitCode.OK
+                    : ExitCode.UNHEALTHY;
         }
     }
 

@@ -71,6 +71,11 @@ record CountedStore(ObjectStore store, Consumer<RequestKind> counter) implements
     }
 
     @Override
+    public boolean keepsDeletedData() {
+        return store.keepsDeletedData();
+    }
+
+    @Override
     public void close() {
         store.close();
     }

@@ -84,7 +84,7 @@ public final class MarkedStore implements TierStore {
 
     @Override
     public boolean keepsVersions() {
-        return objects.keepsDeletedVersions();
+        return objects.keepsDeletedData();
     }
 
     /** A store shows that it keeps versions only when an object is deleted. */

@@ -8,11 +8,13 @@ import com.azure.core.util.Context;
 import com.azure.identity.CredentialUnavailableException;
 import com.azure.storage.blob.BlobClient;
 import com.azure.storage.blob.BlobContainerClient;
+import com.azure.storage.blob.models.AccessTier;
 import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobListDetails;
 import com.azure.storage.blob.models.BlobRange;
 import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.BlockBlobItem;
 import com.azure.storage.blob.models.DownloadRetryOptions;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
@@ -38,6 +40,7 @@ final class AzureBucket implements Bucket {
 
     private final BlobContainerClient container;
     private volatile boolean versioned;
+    private volatile boolean softDeletes;
     private volatile boolean hadCredentials;
 
     AzureBucket(StoreUri uri) {
@@ -55,13 +58,7 @@ final class AzureBucket implements Bucket {
                 .setRequestConditions(new BlobRequestConditions().setIfNoneMatch("*"));
         return request(() -> {
             try {
-                var created = container
-                        .getBlobClient(name)
-                        .getBlockBlobClient()
-                        .uploadWithResponse(upload, null, Context.NONE);
-                if (created.getValue().getVersionId() != null) {
-                    versioned = true;
-                }
+                upload(name, upload);
                 return true;
             } catch (BlobStorageException e) {
                 if (e.getStatusCode() == 412 || code(e).equals("BlobAlreadyExists")) {
@@ -75,8 +72,19 @@ final class AzureBucket implements Bucket {
     @Override
     public void replace(String name, byte[] content, byte[] md5) {
         var upload = new BlockBlobSimpleUploadOptions(BinaryData.fromBytes(content)).setContentMd5(md5);
-        request(() ->
-                container.getBlobClient(name).getBlockBlobClient().uploadWithResponse(upload, null, Context.NONE));
+        request(() -> upload(name, upload));
+    }
+
+    private BlockBlobItem upload(String name, BlockBlobSimpleUploadOptions upload) {
+        BlockBlobItem written = container
+                .getBlobClient(name)
+                .getBlockBlobClient()
+                .uploadWithResponse(upload, null, Context.NONE)
+                .getValue();
+        if (written.getVersionId() != null) {
+            versioned = true;
+        }
+        return written;
     }
 
     @Override
@@ -188,7 +196,7 @@ final class AzureBucket implements Bucket {
     public void delete(String name) {
         var response = request(() -> container.getBlobClient(name).deleteWithResponse(null, null, null, Context.NONE));
         if ("false".equals(response.getHeaders().getValue(PERMANENT))) {
-            versioned = true;
+            softDeletes = true;
         }
     }
 
@@ -197,12 +205,18 @@ final class AzureBucket implements Bucket {
         return versioned;
     }
 
+    @Override
+    public boolean softDeletes() {
+        return softDeletes;
+    }
+
     private static Entry entry(BlobItem blob) {
         var properties = blob.getProperties();
         return new Entry(
                 blob.getName(),
                 properties.getContentLength(),
-                properties.getLastModified().toInstant().toEpochMilli());
+                properties.getLastModified().toInstant().toEpochMilli(),
+                AccessTier.ARCHIVE.equals(properties.getAccessTier()));
     }
 
     private <T> T request(Supplier<T> request) {

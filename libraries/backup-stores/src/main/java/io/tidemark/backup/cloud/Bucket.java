@@ -62,6 +62,11 @@ interface Bucket extends AutoCloseable {
         return false;
     }
 
+    /** Whether a {@link #delete} has left data that the store removes by itself after some days. */
+    default boolean softDeletes() {
+        return false;
+    }
+
     @Override
     default void close() {}
 }

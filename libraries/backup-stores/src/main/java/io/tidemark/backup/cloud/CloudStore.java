@@ -38,7 +38,7 @@ final class CloudStore implements ObjectStore {
     public boolean createIfAbsent(String key, byte[] content) {
         ObjectKeys.checkCreate(key, content);
         byte[] md5 = md5(content);
-        return requests.retry(action("write", key), () -> createOrCompare(uri.prefix() + key, content, md5));
+        return requests.write(action("write", key), () -> createOrCompare(uri.prefix() + key, content, md5));
     }
 
     /**
@@ -108,8 +108,11 @@ final class CloudStore implements ObjectStore {
             throw StoreException.cannot(action("list", prefix), Kind.MISCONFIGURED, "the server repeats a page", null);
         }
         List<Entry> entries = page.entries().stream()
-                .map(entry ->
-                        new Entry(entry.key().substring(uri.prefix().length()), entry.sizeBytes(), entry.modifiedMs()))
+                .map(entry -> new Entry(
+                        entry.key().substring(uri.prefix().length()),
+                        entry.sizeBytes(),
+                        entry.modifiedMs(),
+                        entry.isArchived()))
                 .toList();
         return new Page(entries, next);
     }
@@ -118,7 +121,7 @@ final class CloudStore implements ObjectStore {
     public void delete(String key) {
         ObjectKeys.check(key);
         try {
-            call("delete", key, () -> {
+            change("delete", key, () -> {
                 bucket.delete(uri.prefix() + key);
                 return true;
             });
@@ -132,7 +135,7 @@ final class CloudStore implements ObjectStore {
     @Override
     public void replace(String key, byte[] content) {
         ObjectKeys.checkCreate(key, content);
-        call("replace", key, () -> {
+        change("replace", key, () -> {
             bucket.replace(uri.prefix() + key, content, md5(content));
             return true;
         });
@@ -159,6 +162,11 @@ final class CloudStore implements ObjectStore {
     }
 
     @Override
+    public boolean keepsDeletedData() {
+        return bucket.keepsDeletedVersions() || bucket.softDeletes();
+    }
+
+    @Override
     public void close() {
         requests.close();
         bucket.close();
@@ -166,6 +174,10 @@ final class CloudStore implements ObjectStore {
 
     private <T> T call(String verb, String key, Callable<T> request) {
         return requests.retry(action(verb, key), () -> requests.once(request));
+    }
+
+    private <T> T change(String verb, String key, Callable<T> request) {
+        return requests.write(action(verb, key), () -> requests.once(request));
     }
 
     private String action(String verb, String key) {

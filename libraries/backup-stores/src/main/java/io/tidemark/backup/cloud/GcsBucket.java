@@ -26,6 +26,8 @@ final class GcsBucket implements Bucket {
     /** Null until the first deletion. */
     private volatile @Nullable Boolean versioned;
 
+    private volatile boolean softDeletes;
+
     GcsBucket(StoreUri uri) {
         this.objects = GcsConnection.open(uri).objects();
         this.bucket = uri.bucket();
@@ -145,18 +147,36 @@ final class GcsBucket implements Bucket {
         try {
             objects.delete(bucket, name).execute();
             if (versioned == null) {
-                var kept = objects.list(bucket)
-                        .setPrefix(name)
-                        .setVersions(true)
-                        .setMaxResults(1L)
-                        .execute()
-                        .getItems();
-                versioned = kept != null
-                        && kept.stream().anyMatch(object -> object.getName().equals(name));
+                softDeletes = isSoftDeleted(name);
+                versioned = lists(objects.list(bucket).setVersions(true), name);
             }
         } catch (HttpResponseException e) {
             throw failure(e, true);
         }
+    }
+
+    private boolean isSoftDeleted(String name) throws IOException {
+        try {
+            return lists(objects.list(bucket).setSoftDeleted(true), name);
+        } catch (HttpResponseException e) {
+            // A bucket without a soft delete policy refuses that listing.
+            if (e.getStatusCode() == 400) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean lists(Storage.Objects.List listing, String name) throws IOException {
+        List<StorageObject> items =
+                listing.setPrefix(name).setMaxResults(1L).execute().getItems();
+        return items != null
+                && items.stream().anyMatch(object -> object.getName().equals(name));
+    }
+
+    @Override
+    public boolean softDeletes() {
+        return softDeletes;
     }
 
     @Override

@@ -9,10 +9,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +24,13 @@ import java.util.function.Consumer;
 final class Requests implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 64;
 
+    /** After so many failed writes in a row, all threads together try one in each pause. */
+    private static final int FAILED_WRITES_MAX = 16;
+
+    private static final long WRITE_PAUSE_MS = 1_000;
+
+    private final AtomicLong failedWrites = new AtomicLong();
+    private final Semaphore writeTurn = new Semaphore(1, true);
     private final Duration timeout;
     private final int attempts;
     private volatile boolean serverHasResponded;
@@ -79,6 +88,37 @@ final class Requests implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(Kind.UNAVAILABLE, "Cannot " + action + ": interrupted.", e);
+        }
+    }
+
+    /** Like {@link #retry}, but all writes back off together, however many callers each retry their own. */
+    <T> T write(String action, Attempt<T> attempt) {
+        return retry(action, () -> {
+            awaitWriteTurn();
+            try {
+                T result = attempt.run();
+                failedWrites.set(0);
+                return result;
+            } catch (RequestFailure e) {
+                failedWrites.updateAndGet(count -> e.kind() == Kind.UNAVAILABLE ? count + 1 : 0);
+                throw e;
+            }
+        });
+    }
+
+    /** Whether writes are waiting for their turns. */
+    boolean isBackingOff() {
+        return failedWrites.get() >= FAILED_WRITES_MAX;
+    }
+
+    private void awaitWriteTurn() throws InterruptedException {
+        if (isBackingOff()) {
+            writeTurn.acquire();
+            try {
+                Thread.sleep(isBackingOff() ? WRITE_PAUSE_MS : 0);
+            } finally {
+                writeTurn.release();
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -29,6 +30,8 @@ final class S3Bucket implements Bucket {
     private static final RetryStrategy SDK_RETRIES = AwsRetryStrategy.standardRetryStrategy().toBuilder()
             .circuitBreakerEnabled(false)
             .build();
+
+    private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
     private final S3Client client;
     private final String bucket;
@@ -193,7 +196,8 @@ final class S3Bucket implements Bucket {
                                     .map(object -> new Entry(
                                             object.key(),
                                             object.size(),
-                                            object.lastModified().toEpochMilli())),
+                                            object.lastModified().toEpochMilli(),
+                                            ARCHIVES.contains(String.valueOf(object.storageClassAsString())))),
                             page.commonPrefixes().stream().map(folder -> new Entry(folder.prefix(), 0, 0)))
                     .toList();
             return new Page(entries, page.isTruncated() ? page.nextContinuationToken() : null);
@@ -246,7 +250,7 @@ final class S3Bucket implements Bucket {
     }
 
     /** Whether the SDK would retry: throttling, its transient error codes, and clock skew, which it has corrected by now. */
-    private static boolean isRetryable(AwsServiceException e) {
+    static boolean isRetryable(AwsServiceException e) {
         RetryToken first = SDK_RETRIES
                 .acquireInitialToken(AcquireInitialTokenRequest.create("classify"))
                 .token();

@@ -10,11 +10,15 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
@@ -69,22 +73,41 @@ final class S3Connection {
                         : AwsBasicCredentials.create(id.get(), secret));
     }
 
+    /** The chain hides why a role has failed, and would go on to the host's own role. */
     private static AwsCredentialsProvider defaultChain() {
-        AwsCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
+        boolean hasToken =
+                SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE.getStringValue().isPresent();
+        boolean hasRole = hasToken
+                || SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_FULL_URI
+                        .getStringValue()
+                        .isPresent()
+                || SdkSystemSetting.AWS_CONTAINER_CREDENTIALS_RELATIVE_URI
+                        .getStringValue()
+                        .isPresent();
+        AwsCredentialsProvider provider = hasToken
+                ? WebIdentityTokenFileCredentialsProvider.builder().build()
+                : DefaultCredentialsProvider.builder().build();
         AtomicBoolean resolvedBefore = new AtomicBoolean();
         return () -> {
             try {
-                var credentials = chain.resolveCredentials();
+                var credentials = provider.resolveCredentials();
                 resolvedBefore.set(true);
                 return credentials;
-            } catch (SdkClientException e) {
+            } catch (SdkException e) {
                 // A failed refresh is an outage, which a continuous backup should outlast.
-                throw resolvedBefore.get()
-                        ? e
-                        : new RequestFailure(
-                                Kind.DENIED,
-                                "no AWS credentials were found in AWS_ACCESS_KEY_ID, a profile or a role",
-                                e);
+                if (!hasRole && !resolvedBefore.get()) {
+                    throw new RequestFailure(
+                            Kind.DENIED, "no AWS credentials were found in AWS_ACCESS_KEY_ID, a profile or a role", e);
+                }
+                boolean isRefused = !resolvedBefore.get()
+                        && e instanceof AwsServiceException response
+                        && !S3Bucket.isRetryable(response);
+                throw new RequestFailure(
+                        isRefused ? Kind.DENIED : Kind.UNAVAILABLE,
+                        "cannot get the credentials of the AWS role: "
+                                + String.valueOf(e.getMessage())
+                                        .replaceFirst("(?s).*(?=ContainerCredentialsProvider\\(\\): )", ""),
+                        e);
             }
         };
     }

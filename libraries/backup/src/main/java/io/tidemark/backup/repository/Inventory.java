@@ -16,8 +16,10 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 
 /**
@@ -37,6 +39,7 @@ final class Inventory {
 
     private final List<String> unreadable = new ArrayList<>();
     private final Set<String> newest = new TreeSet<>();
+    private final SortedSet<String> archived = new ConcurrentSkipListSet<>();
     private Optional<Author> prune = Optional.empty();
     private String lastChecked = "";
 
@@ -92,6 +95,21 @@ final class Inventory {
                     "is missing or corrupt" + (missing.size() > 1 ? ", like " + (missing.size() - 1) + " more" : "")
                             + ". Run 'tidemark backup verify' to list the lost offsets. Recover the objects from a copy, or run 'tidemark backup repair'");
         }
+        Optional<String> problem = describeArchived();
+        if (problem.isPresent()) {
+            throw new BackupException(BackupException.Kind.CORRUPT, problem.get());
+        }
+    }
+
+    /** What to do about the needed objects that the last {@link #findMissing} has found in an archive, if there are any. */
+    Optional<String> describeArchived() {
+        return archived.stream()
+                .findFirst()
+                .map(key -> "The store has archived " + key + " in "
+                        + storage.store().location()
+                        + (archived.size() > 1 ? " and " + (archived.size() - 1) + " more objects" : "")
+                        + ", which a restore needs and cannot read. Remove the lifecycle rule, and move the objects back to a storage class"
+                        + " that can be read at once.");
     }
 
     private void reset(RepositoryState state) {
@@ -163,6 +181,7 @@ final class Inventory {
             lastChecked = Objects.requireNonNullElse(sizes.higherKey(lastChecked), sizes.firstKey());
             chosen.add(lastChecked);
         }
+        archived.clear();
         List<String> missing = new ArrayList<>(unreadable);
         if (chosen.size() <= 2) {
             chosen.forEach(directory -> missing.addAll(missingIn(directory)));
@@ -192,6 +211,9 @@ final class Inventory {
             int number = Layout.ObjectId.parse(object.key()).isPresent() ? numberOf(object.key()) : needed.length;
             if (number < needed.length && (needed[number] == ANY_SIZE || needed[number] == object.sizeBytes())) {
                 needed[number] = 0;
+                if (object.isArchived()) {
+                    archived.add(object.key());
+                }
             }
         });
     }

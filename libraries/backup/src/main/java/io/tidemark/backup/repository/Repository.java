@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -237,11 +238,17 @@ public final class Repository {
     }
 
     /**
-     * Lists the store for the packs and indexes, and returns the keys of those that are
-     * missing or have the wrong size. Only {@link Verification} checks their contents.
+     * What keeps a restore from reading the packs and indexes.
+     *
+     * @param missing the keys of those that are missing or have the wrong size
+     * @param archived a message, if the store has archived some
      */
-    public List<String> findMissingObjects() {
-        return new Inventory(storage, state).findMissing(state, Integer.MAX_VALUE);
+    public record Unavailable(List<String> missing, Optional<String> archived) {}
+
+    /** Lists the store for the packs and indexes. Only {@link Verification} checks their contents. */
+    public Unavailable findUnavailableObjects() {
+        Inventory inventory = new Inventory(storage, state);
+        return new Unavailable(inventory.findMissing(state, Integer.MAX_VALUE), inventory.describeArchived());
     }
 
     Storage storage() {

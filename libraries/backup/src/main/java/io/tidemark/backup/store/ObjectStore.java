@@ -19,8 +19,18 @@ public interface ObjectStore extends AutoCloseable {
     /** The most objects in one page of a listing. */
     int PAGE_MAX = 1000;
 
-    /** An object in a listing. {@code modifiedMs} is by the store's clock, and may be rounded to seconds. */
-    record Entry(String key, long sizeBytes, long modifiedMs) {}
+    /**
+     * An object in a listing.
+     *
+     * @param modifiedMs by the store's clock, and may be rounded to seconds
+     * @param isArchived whether it is in a storage class from which it must be retrieved before it can be read
+     */
+    record Entry(String key, long sizeBytes, long modifiedMs, boolean isArchived) {
+        /** An object that can be read. */
+        public Entry(String key, long sizeBytes, long modifiedMs) {
+            this(key, sizeBytes, modifiedMs, false);
+        }
+    }
 
     /** Part of a listing. {@code nextToken} is null on the last page; an earlier page may be short or empty. */
     record Page(List<Entry> entries, @Nullable String nextToken) {
@@ -141,6 +151,11 @@ public interface ObjectStore extends AutoCloseable {
     /** Whether a {@link #delete} has left the object's data in the store as an earlier version. */
     default boolean keepsDeletedVersions() {
         return false;
+    }
+
+    /** Whether a {@link #delete} has left the object's data in any way, also for the limited period of a soft delete. */
+    default boolean keepsDeletedData() {
+        return keepsDeletedVersions();
     }
 
     @Override

@@ -4,10 +4,16 @@ package io.tidemark.backup.model;
 import io.tidemark.backup.store.ObjectStore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a hook before each call and after each change. It receives text such as "create commits/..." or "done". */
-public record HookedStore(ObjectStore store, Consumer<String> hook) implements ObjectStore {
+public record HookedStore(ObjectStore store, Consumer<String> hook, UnaryOperator<Entry> listed)
+        implements ObjectStore {
+    public HookedStore(ObjectStore store, Consumer<String> hook) {
+        this(store, hook, UnaryOperator.identity());
+    }
+
     /** Runs an action at the given step only, counting from 0. The counter is negative afterwards if it ran. */
     public static HookedStore atStep(ObjectStore store, AtomicInteger step, Runnable action) {
         return new HookedStore(store, call -> {
@@ -45,7 +51,8 @@ public record HookedStore(ObjectStore store, Consumer<String> hook) implements O
     @Override
     public Page list(String prefix, @Nullable String token, int limit) {
         hook.accept("list " + prefix);
-        return store.list(prefix, token, limit);
+        Page page = store.list(prefix, token, limit);
+        return new Page(page.entries().stream().map(listed).toList(), page.nextToken());
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,20 @@ class BadRepositoryTest {
         assertThat(Stored.verify(store).problems()).first().asString().contains(key, "is missing");
         assertThat(Stored.verify(store).losses()).containsExactly(new Verification.Loss("orders", 0, 0, 4, 8));
         Stored.assertFails(Kind.CORRUPT, key, () -> Stored.batches(store, "orders", source.nowMs()));
+    }
+
+    @Test
+    void anArchivedPackFailsTheNextBackupAndIsNotCalledMissing() {
+        String key = Stored.keys(store, Layout.PACKS).get(0);
+        UnaryOperator<ObjectStore.Entry> archive = entry -> new ObjectStore.Entry(
+                entry.key(), entry.sizeBytes(), entry.modifiedMs(), entry.key().equals(key));
+        ObjectStore archiving = new HookedStore(store, call -> {}, archive);
+
+        Repository.Unavailable found = Repository.open(archiving, null).findUnavailableObjects();
+
+        assertThat(found.missing()).isEmpty();
+        assertThat(found.archived()).get().asString().contains("archived " + key);
+        Stored.assertFails(Kind.CORRUPT, "archived " + key, () -> source.backUp(archiving));
     }
 
     @Test

@@ -135,7 +135,8 @@ class RepositoryCostTest {
         String lost = Stored.keys(store, Layout.PACKS).get(20);
         store.delete(lost);
 
-        assertThat(Repository.open(counted, null).findMissingObjects()).containsExactly(lost);
+        assertThat(Repository.open(counted, null).findUnavailableObjects().missing())
+                .containsExactly(lost);
         assertThat(calls).noneMatch(call -> call.startsWith("get indexes/"));
         assertThat(Stored.keys(store, Layout.SUMMARIES)).hasSize(4);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Stands in for {@code kill -9} of a command: from a chosen call on, nothing that it does reaches its store or cluster. */
 final class Fuse {
     private static final Set<String> LOCAL_CALLS =
-            Set.of("close", "onRetry", "refusesConditionalWrites", "keepsDeletedVersions");
+            Set.of("close", "onRetry", "refusesConditionalWrites", "keepsDeletedVersions", "keepsDeletedData");
 
     private final AtomicInteger left;
 

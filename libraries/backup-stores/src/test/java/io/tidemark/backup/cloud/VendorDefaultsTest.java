@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.cloud;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.ObjectStores;
+import io.tidemark.backup.store.StoreException;
+import io.tidemark.backup.store.StoreException.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Scripted servers respond as the vendors' references describe for soft delete, archives, roles and overload. */
+class VendorDefaultsTest {
+    private static final String XML = "200 OK\r\nContent-Type: application/xml";
+    private static final String JSON = "200 OK\r\nContent-Type: application/json";
+
+    private static FaultyProxy serve(FaultyProxy.Fault response) throws IOException {
+        return new FaultyProxy(0, Collections.nCopies(20, response).toArray(FaultyProxy.Fault[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"azure,true", "azure,false", "gs,true", "gs,false"})
+    void softDeleteKeepsDataButNoVersions(String scheme, boolean isOn) throws IOException {
+        FaultyProxy.Fault bucket = (request, next) -> {
+            String deleted =
+                    scheme.equals("gs") ? "204 No Content" : "202 Accepted\r\nx-ms-delete-type-permanent: " + !isOn;
+            FaultyProxy.Fault softDeleted = isOn
+                    ? FaultyProxy.reply(JSON, "{\"items\":[{\"name\":\"a\"}]}")
+                    : FaultyProxy.reply("400 Bad Request", "Soft delete policy is required");
+            return (request.startsWith("DELETE")
+                            ? FaultyProxy.reply(deleted, "")
+                            : request.contains("softDeleted=true") ? softDeleted : FaultyProxy.reply(JSON, "{}"))
+                    .respond(request, next);
+        };
+        try (FaultyProxy server = serve(bucket);
+                ObjectStore store = new Loopback(scheme, server.port()).open(Loopback.BUCKET, "")) {
+            store.delete("a");
+
+            assertThat(store.keepsDeletedData()).isEqualTo(isOn);
+            assertThat(store.keepsDeletedVersions()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "s3,STANDARD,false",
+        "s3,GLACIER_IR,false",
+        "s3,GLACIER,true",
+        "s3,DEEP_ARCHIVE,true",
+        "azure,Cold,false",
+        "azure,Archive,true"
+    })
+    void aListingShowsWhatMustBeRetrievedFirst(String scheme, String storageClass, boolean isArchived)
+            throws IOException {
+        String listing = scheme.equals("s3")
+                ? "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>a</Key><Size>1</Size>"
+                        + "<LastModified>2026-01-31T10:00:00Z</LastModified><StorageClass>" + storageClass
+                        + "</StorageClass></Contents></ListBucketResult>"
+                : "<EnumerationResults><Blobs><Blob><Name>a</Name><Properties><Content-Length>1</Content-Length>"
+                        + "<Last-Modified>Sat, 31 Jan 2026 10:00:00 GMT</Last-Modified><AccessTier>" + storageClass
+                        + "</AccessTier></Properties></Blob></Blobs><NextMarker/></EnumerationResults>";
+        try (FaultyProxy server = serve(FaultyProxy.reply(XML, listing));
+                ObjectStore store = new Loopback(scheme, server.port()).open(Loopback.BUCKET, "")) {
+            assertThat(store.list("", null, 10).entries())
+                    .extracting(ObjectStore.Entry::isArchived)
+                    .containsExactly(isArchived);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403,AccessDenied,DENIED", "503,ServiceUnavailable,UNAVAILABLE"})
+    void aFailureOfTheTokenServiceIsNamed(int status, String code, Kind kind, @TempDir Path directory)
+            throws IOException {
+        try (FaultyProxy server = serve(FaultyProxy.reply(
+                status + " Error\r\nContent-Type: text/xml",
+                "<ErrorResponse><Error><Code>" + code
+                        + "</Code><Message>from STS</Message></Error></ErrorResponse>"))) {
+            String endpoint = "http://127.0.0.1:" + server.port();
+            Map<String, String> role = Map.of(
+                    "aws.webIdentityTokenFile",
+                            Files.writeString(directory.resolve("token"), "token")
+                                    .toString(),
+                    "aws.roleArn", "arn:aws:iam::1:role/backup",
+                    "aws.region", "us-east-1",
+                    "aws.endpointUrlSts", endpoint,
+                    "aws.disableEc2Metadata", "true",
+                    "aws.maxAttempts", "1");
+            role.forEach(System::setProperty);
+            try (ObjectStore store = ObjectStores.open("s3://backups?attempts=1&endpoint=" + endpoint, Map.of())) {
+                assertThatThrownBy(() -> store.get("a"))
+                        .hasMessageContaining("AWS role: from STS")
+                        .isInstanceOfSatisfying(
+                                StoreException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+            } finally {
+                role.keySet().forEach(System::clearProperty);
+            }
+        }
+    }
+
+    @Test
+    void writesBackOffTogetherUntilOneSucceeds() {
+        try (Requests requests = new Requests(Duration.ofMinutes(1), 1)) {
+            for (int key = 0; key < 16; key++) {
+                assertThat(requests.isBackingOff()).isFalse();
+                assertThatThrownBy(() -> requests.write("write", () -> {
+                            throw new RequestFailure(Kind.UNAVAILABLE, "slow down", null);
+                        }))
+                        .isInstanceOf(StoreException.class);
+            }
+            requests.retry("read", () -> true);
+            assertThat(requests.isBackingOff()).isTrue();
+
+            requests.write("write", () -> true);
+
+            assertThat(requests.isBackingOff()).isFalse();
+        }
+    }
+}
