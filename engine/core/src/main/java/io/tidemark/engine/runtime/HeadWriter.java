@@ -42,6 +42,7 @@ final class HeadWriter {
 
     private long dueMs = Long.MIN_VALUE;
     private long trimDueMs = Long.MIN_VALUE;
+    private long uploadDueMs = Long.MIN_VALUE;
     private long pauseMs = PAUSE_MS;
     private boolean wasShared;
     private String error = "";
@@ -77,6 +78,12 @@ final class HeadWriter {
                 return;
             }
             trimDueMs = nowMs + service.paceMs();
+        }
+        if (hasSameRetractions && published != null && content.getEndOffset() > published.getEndOffset()) {
+            if (nowMs < uploadDueMs) {
+                return;
+            }
+            uploadDueMs = nowMs + service.headPauseMs();
         }
         publish(content, own, nowMs);
     }

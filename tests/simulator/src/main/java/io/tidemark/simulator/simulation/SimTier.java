@@ -50,15 +50,17 @@ final class SimTier {
     private final Stage stage;
     private final Prng prng;
     private final long paceMs;
+    private final long deleteDelayMs;
     private final Set<UUID> attached = new HashSet<>();
     private Predicate<SimBroker> hasStore = broker -> true;
     private boolean checks = true;
 
     SimTier(Stage stage) {
-        this(stage, PACE_MS);
+        this(stage, PACE_MS, DELETE_DELAY_MS);
     }
 
-    SimTier(Stage stage, long paceMs) {
+    SimTier(Stage stage, long paceMs, long deleteDelayMs) {
+        this.deleteDelayMs = deleteDelayMs;
         this.paceMs = paceMs;
         this.stage = stage;
         this.prng = stage.world().prng().fork("tier");
@@ -89,7 +91,7 @@ final class SimTier {
                         && !Tiers.id(broker.image()).isEmpty()
                         && hasStore.test(broker)
                         && attached.add(broker.incarnationId())) {
-                    broker.attachTier(store, SIZES, DELETE_DELAY_MS, paceMs);
+                    broker.attachTier(store, SIZES, deleteDelayMs, paceMs);
                 }
             }
             if (checks) {

@@ -87,12 +87,29 @@ class TierCostTest {
         assertThat(writes("root-")).isOne();
         assertThat(writes("head")).isLessThanOrEqualTo(2);
         cluster.pass(PACE_MS / 2);
-        assertThat(head(orders)).isEqualTo(orders.content());
+        assertThat(head(cluster, orders)).isEqualTo(orders.content());
         assertThat(writes("root-")).isEqualTo(2);
 
         orders.deleteBefore(30);
         cluster.pass(2_000);
         assertThat(writes("root-")).isEqualTo(3);
+    }
+
+    @Test
+    void aVersionedStoreGetsFewerHeadsThanRootsAndThenTheLast() throws TierException {
+        TieredCluster versioned = new TieredCluster(PACE_MS, 40_000);
+        versioned.store.keepVersions();
+        versioned.store.afterPut(written::add);
+        Partition orders = versioned.tiered("orders", EAGER);
+        for (int round = 1; round <= 8; round++) {
+            orders.writeUntil(60 * round);
+            versioned.pass(1_200);
+        }
+
+        assertThat(writes("root-")).isGreaterThanOrEqualTo(8);
+        assertThat(writes("head")).isLessThanOrEqualTo(4);
+        versioned.pass(40_000);
+        assertThat(head(versioned, orders)).isEqualTo(orders.content());
     }
 
     @Test
@@ -134,7 +151,7 @@ class TierCostTest {
         assertThat(refused).hasSizeBetween(2, 4);
     }
 
-    private TierContent head(Partition partition) throws TierException {
+    private static TierContent head(TieredCluster cluster, Partition partition) throws TierException {
         return Objects.requireNonNull(
                 new Head(cluster.store, TierKey.prefix(Tiers.id(cluster.image()), partition.key)).read());
     }

@@ -66,6 +66,10 @@ final class TieredCluster {
     }
 
     TieredCluster(long paceMs) {
+        this(paceMs, SimTier.DELETE_DELAY_MS);
+    }
+
+    TieredCluster(long paceMs, long deleteDelayMs) {
         stage = Simulation.empty(
                 1,
                 new SimulationConfig(
@@ -88,7 +92,7 @@ final class TieredCluster {
                         false,
                         false),
                 new FaultPlan(List.of()));
-        tier = new SimTier(stage, paceMs);
+        tier = new SimTier(stage, paceMs, deleteDelayMs);
         store = tier.store;
         await(
                 "the brokers run",

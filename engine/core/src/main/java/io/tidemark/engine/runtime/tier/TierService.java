@@ -129,6 +129,15 @@ public final class TierService implements TierPort {
         return tier == null ? 0 : tier.setup.paceMs();
     }
 
+    /**
+     * The least time between the heads that announce a partition's uploads. Azure advises against more than 1,000 versions of an object.
+     * A mount still gets the next root long before the old one is deleted.
+     */
+    public long headPauseMs() {
+        AttachedTier tier = attached;
+        return tier != null && tier.store.keepsVersions() ? tier.setup.deleteDelayMs() / 4 : 0;
+    }
+
     public CommitQueue commits() {
         return commits;
     }
