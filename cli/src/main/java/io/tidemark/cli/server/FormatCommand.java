@@ -5,6 +5,7 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.engine.broker.DataFileSystem;
 import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import java.io.IOException;
@@ -42,6 +43,7 @@ public final class FormatCommand implements Callable<Integer> {
         String clusterId = required(effective, "cluster.id");
         int nodeId = Integer.parseInt(required(effective, "node.id"));
         try {
+            DataFileSystem.requireSupported(loaded);
             DirectoryFormat.format(directory, clusterId, nodeId);
         } catch (IOException e) {
             throw CommandException.failed(String.valueOf(e.getMessage()));

@@ -24,6 +24,7 @@ final class DataDirectory {
         FormattedDirectory opened;
         try {
             if (config.get(ConfigKey.FORMAT_IF_EMPTY) && !DirectoryFormat.isFormatted(config.dataDirectory())) {
+                DataFileSystem.requireSupported(config);
                 format(config);
             }
             opened = DirectoryFormat.open(config.dataDirectory());

@@ -123,6 +123,11 @@ public final class ConfigKey {
             "false",
             ValueType.BOOLEAN,
             "Whether a starting node formats an empty or missing data directory. Needs cluster.id.");
+    public static final Setting<Boolean> FORMAT_ANY_FILE_SYSTEM = ALL.define(
+            "format.any.file.system",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether a data directory may be formatted on btrfs, ZFS or a network file system, for a trial.");
     public static final Setting<String> BROKER_RACK = ALL.define(
             "broker.rack", "", ValueType.TEXT, "Rack of this broker or voter. Replicas are spread across racks.");
     public static final Setting<Long> BROKER_SESSION_TIMEOUT_MS = ALL.define(
