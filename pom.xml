@@ -51,7 +51,9 @@
     <protoc.version>4.34.2</protoc.version>
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <!-- Avro and the clients of the stores bring older versions. -->
+    <jackson.version>2.22.4</jackson.version>
     <ratis.version>3.3.0</ratis.version>
     <chronicle-bom.version>2026.15</chronicle-bom.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -124,6 +126,7 @@
     <dependencies>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>net.openhft</groupId><artifactId>chronicle-bom</artifactId><version>${chronicle-bom.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>

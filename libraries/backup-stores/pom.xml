@@ -14,8 +14,6 @@
     <dependencies>
       <!-- gRPC's flavour, which is the one in the distribution. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-android</version></dependency>
-      <!-- S3Proxy needs a newer version than Azure's library brings. -->
-      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
       <!-- These jars hold only annotations, or nothing. The distribution leaves them out. -->
       <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><scope>provided</scope></dependency>
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
