@@ -68,7 +68,7 @@ abstract class SwitchCommand extends LinkCommand {
                 request().setName(name).setExecute(consent.isConfirmed()).build();
         String operation = MirrorText.label(request.getKind(), "MIRROR_SWITCH_");
         long startNanos = System.nanoTime();
-        MirrorPlan plan = mirrors.submit(request);
+        MirrorPlan plan = mirrors.submit(request, Duration.ofMillis(timeoutMs));
         if (!output.isJson()) {
             MirrorText.plan(terminal, operation, plan);
         }

@@ -24,6 +24,12 @@ public final class CopyLoop {
     /** A quarter of a shard's request queue, which clients share. Imports without batches count too. */
     private static final int IMPORTS_MAX = 1_024;
 
+    /** How often an idle mirror passes its recovery point on to backups and further mirrors. */
+    private static final long RELAY_MS = 1_000;
+
+    /** With more partitions than this, each relays less often. */
+    private static final int RELAYS_PER_S = 2_000;
+
     private final CopyPorts ports;
     private final CopyLimits limits;
     private final Clock clock;
@@ -32,6 +38,7 @@ public final class CopyLoop {
     /** In order of priority. */
     private final Map<String, LinkCopier> links = new LinkedHashMap<>();
 
+    private long relayMs = RELAY_MS;
     private long importingBytes;
     private int imports;
     private int localReads;
@@ -55,6 +62,8 @@ public final class CopyLoop {
         }
         removed.values().forEach(LinkCopier::close);
         links.keySet().removeAll(removed.keySet());
+        long partitions = plans.stream().mapToLong(plan -> plan.tasks().size()).sum();
+        relayMs = Math.max(RELAY_MS, partitions * 1_000 / RELAYS_PER_S);
     }
 
     /** Starts every fetch, checkpoint and import that is due. */
@@ -114,7 +123,7 @@ public final class CopyLoop {
 
     private void importNext(PartitionCopier copier, long nowMs) {
         boolean hasRoom = imports < IMPORTS_MAX && importingBytes < limits.importingBytes();
-        ImportRequest request = hasRoom ? copier.pollImport(nowMs) : null;
+        ImportRequest request = hasRoom ? copier.pollImport(nowMs, relayMs) : null;
         if (request != null) {
             imports++;
             importingBytes += request.getBatches().size();

@@ -15,7 +15,7 @@ final class FetchLane {
 
     private static final int PARTITIONS_MAX = 500;
 
-    /** Under a steady load, this pause between polls lets each one carry several batches. */
+    /** Under a steady load, this pause between rounds of polls lets each one carry several batches. */
     private static final long LINGER_MS = 10;
 
     private static final long QUICK_MS = 1_000;
@@ -26,7 +26,7 @@ final class FetchLane {
     private int partitions;
     private int polls;
     private int bulkFetches;
-    private long nextPollMs = Long.MIN_VALUE;
+    private long polledMs = Long.MIN_VALUE;
     private int windowBytes;
 
     FetchLane(CopyLimits limits) {
@@ -56,7 +56,7 @@ final class FetchLane {
 
     /** The partitions of the next fetch, either all behind or all caught up; empty if none is due. */
     List<PartitionCopier> next(long nowMs) {
-        boolean mayPoll = polls * PARTITIONS_MAX < partitions && nowMs >= nextPollMs;
+        boolean mayPoll = polls * PARTITIONS_MAX < partitions && (nowMs >= polledMs + LINGER_MS || nowMs == polledMs);
         for (PartitionCopier first : ready) {
             if (first.isBehind() ? bulkFetches < BULK_FETCHES : mayPoll) {
                 return first.isAlone() ? List.of(first) : alike(first.isBehind());
@@ -77,7 +77,7 @@ final class FetchLane {
         ready.removeAll(new HashSet<>(copiers));
         if (fetch.maxWaitMs() > 0) {
             polls++;
-            nextPollMs = nowMs + LINGER_MS;
+            polledMs = nowMs;
         } else {
             bulkFetches++;
         }

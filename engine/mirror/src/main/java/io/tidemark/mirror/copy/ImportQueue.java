@@ -22,9 +22,6 @@ final class ImportQueue {
     private static final int TIMEOUT_MS = 5_000;
     private static final int BATCHES_MAX = 2_048;
 
-    /** How often an idle mirror passes its recovery point on to backups and further mirrors. */
-    private static final long RELAY_MS = 1_000;
-
     private final ImportRequest query;
     private final Deque<Chunk> chunks = new ArrayDeque<>();
     private @Nullable Chunk importing;
@@ -98,9 +95,9 @@ final class ImportQueue {
                 .forEach(request -> add(request, sequence, buffer));
     }
 
-    /** The import to send now, if any. */
+    /** The import to send now, if any. An idle queue passes its recovery point on once that has advanced by {@code relayMs}. */
     @Nullable
-    ImportRequest poll(Checkpoint checkpoint, long sourceStartOffset, long completeUntilMs) {
+    ImportRequest poll(Checkpoint checkpoint, long sourceStartOffset, long completeUntilMs, long relayMs) {
         if (inFlight) {
             return null;
         } else if (!positioned) {
@@ -112,7 +109,7 @@ final class ImportQueue {
             importing = chunks.removeFirst();
             request = importing.request();
         } else if (Math.min(sourceStartOffset, committedOffset) > logStartOffset
-                || completeUntilMs - relayedMs >= RELAY_MS) {
+                || completeUntilMs - relayedMs >= relayMs) {
             request = query.toBuilder().setExpectedEndOffset(committedOffset).setEndOffset(committedOffset);
         } else {
             return null;

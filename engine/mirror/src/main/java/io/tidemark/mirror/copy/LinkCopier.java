@@ -125,13 +125,14 @@ final class LinkCopier {
             if (!due.isEmpty()) {
                 long fairBytes = Math.max(limits.chunkBytes(), shareBytes / lanes.size() / FetchLane.BULK_FETCHES);
                 int maxBytes = (int) Math.min(lane.windowBytes(), Math.min(allowedBytes, fairBytes));
-                return send(entry.getKey(), lane, due, maxBytes, shareBytes);
+                return send(entry.getKey(), lane, due, maxBytes, shareBytes, nowMs);
             }
         }
         return Attempt.NOTHING_DUE;
     }
 
-    private Attempt send(int leader, FetchLane lane, List<PartitionCopier> due, int maxBytes, long shareBytes) {
+    private Attempt send(
+            int leader, FetchLane lane, List<PartitionCopier> due, int maxBytes, long shareBytes, long nowMs) {
         int neededBytes = due.stream().mapToInt(PartitionCopier::batchBytes).reduce(maxBytes, Math::max);
         if (reservedBytes > 0 && reservedBytes + neededBytes > shareBytes) {
             return Attempt.NOTHING_DUE;
@@ -153,7 +154,7 @@ final class LinkCopier {
                 due.get(0).isBehind() ? 0 : POLL_MS);
         reservedBytes += neededBytes;
         throttle.onRead(expectedBytes(fetch), clock.monotonicMs());
-        lane.onSent(fetch, due, flight.sentMs());
+        lane.onSent(fetch, due, nowMs);
         lanes.remove(leader);
         lanes.put(leader, lane);
         source.fetch(fetch, reads -> ports.post(() -> onResponse(lane, fetch, flight, due, reads)));

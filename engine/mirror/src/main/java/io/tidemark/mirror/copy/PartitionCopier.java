@@ -365,12 +365,13 @@ final class PartitionCopier {
 
     /** The import to send now, if any. */
     @Nullable
-    ImportRequest pollImport(long nowMs) {
+    ImportRequest pollImport(long nowMs, long relayMs) {
         return target.isDue(nowMs)
                 ? queue.poll(
                         checkpoint,
                         Math.min(sourceStartOffset, cut.trims().released()),
-                        isFinal(nowMs) ? clock.wallMs() : recoveryPoint.completeUntilMs())
+                        isFinal(nowMs) ? clock.wallMs() : recoveryPoint.completeUntilMs(),
+                        relayMs)
                 : null;
     }
 
@@ -431,12 +432,12 @@ final class PartitionCopier {
     @Nullable
     MirrorPartitionRecord pollCheckpoint(long nowMs) {
         if (queue.committedOffset() >= 0) {
-            checkpoint.offerProgress(
-                    earlier.limit(recoveryPoint.completeUntilMs()),
-                    queue.committedOffset(),
-                    sourceEndOffset,
-                    nowMs - respondedMs,
-                    nowMs);
+            // The wait for a turn to fetch is no silence, or a busy broker would save all its checkpoints again and
+            // again.
+            boolean isHealthy = source.state() == CopyState.COPYING && queue.hasRoom();
+            long sinceMs = isHealthy ? (flight == null ? nowMs : flight.sentMs()) : respondedMs;
+            long completeMs = earlier.limit(recoveryPoint.completeUntilMs());
+            checkpoint.offerProgress(completeMs, queue.committedOffset(), sourceEndOffset, nowMs - sinceMs, nowMs);
         }
         checkpoint.offerCutFrom(cut.fromOffset(), nowMs);
         return checkpoint.poll(nowMs);

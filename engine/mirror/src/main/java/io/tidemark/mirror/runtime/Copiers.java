@@ -46,11 +46,14 @@ public final class Copiers implements AutoCloseable {
     private final BoundedQueries statusRequests = new BoundedQueries(inbox::add, STATUS_REQUESTS_MAX);
     private final AtomicReference<ClusterImage> newImage = new AtomicReference<>();
     private final ExecutorService closer = Executors.newCachedThreadPool(new NamedThreads("mirror-close"));
+    // Each of these jobs visits every partition.
+    private final Pace images = new Pace(0, 10, System::nanoTime);
+    private final Pace steps = new Pace(0, 3, System::nanoTime);
+    private final Pace refreshes = new Pace(METRICS_MS, 20, System::nanoTime);
     private final Thread thread;
     private volatile boolean closed;
     private CopyLoop loop;
     private List<LinkPlan> plans = List.of();
-    private long metricsDueMs = Long.MIN_VALUE;
 
     /** Starts the thread, which has no work until {@link #onImage}. */
     public Copiers(BrokerContext broker) {
@@ -129,18 +132,17 @@ public final class Copiers implements AutoCloseable {
     }
 
     private void iterate() throws InterruptedException {
-        Runnable task = inbox.poll(plans.isEmpty() ? IDLE_MS : CopyLoop.TICK_MS, TimeUnit.MILLISECONDS);
+        Runnable task = inbox.poll(
+                plans.isEmpty() && newImage.get() == null ? IDLE_MS : CopyLoop.TICK_MS, TimeUnit.MILLISECONDS);
         for (int more = inbox.size(); task != null; task = more-- > 0 ? inbox.poll() : null) {
             task.run();
         }
-        applyImage();
-        loop.step();
-        buffered.reset(loop.bufferedBytes());
-        long nowMs = broker.clock().monotonicMs();
-        if (nowMs >= metricsDueMs) {
-            metricsDueMs = nowMs + METRICS_MS;
-            metrics.refresh(loop);
+        if (newImage.get() != null) {
+            images.runIfDue(this::applyImage);
         }
+        steps.runIfDue(loop::step);
+        buffered.reset(loop.bufferedBytes());
+        refreshes.runIfDue(() -> metrics.refresh(loop));
     }
 
     private void applyImage() {

@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Manages the links that copy topics into a cluster; see {@link Admin#mirrors}. Thread-safe. Failures are reported with
@@ -152,12 +153,24 @@ public final class MirrorAdmin {
 
     /** Returns the plan of a switch, and starts it if the request sets {@code execute}. Repeating a started switch is safe. */
     public MirrorPlan submit(SwitchMirrorRequest request) {
+        return submit(request, question -> ask(question, request.getKind() != MIRROR_SWITCH_FAILOVER));
+    }
+
+    /** Like {@link #submit(SwitchMirrorRequest)}, but a broker that responds to other requests gets up to this long for the plan. */
+    public MirrorPlan submit(SwitchMirrorRequest request, Duration timeout) {
+        list();
+        long planMs = Math.max(timeoutMs, timeout.toMillis());
+        return submit(request, question -> calls.ask(question, planMs, Math.max(SOURCE_ATTEMPT_MS, planMs / 3))
+                .value());
+    }
+
+    private static MirrorPlan submit(
+            SwitchMirrorRequest request,
+            Function<Question<SwitchMirrorRequest, SwitchMirrorResponse>, SwitchMirrorResponse> call) {
         String what = request.getKind().name().replace("MIRROR_SWITCH_", "").toLowerCase(Locale.ROOT) + " of mirror "
                 + request.getName();
-        SwitchMirrorResponse response = ask(
-                new Question<>(
-                        what, MirrorServiceGrpc.getSwitchMirrorMethod(), request, SwitchMirrorResponse::getError),
-                request.getKind() != MIRROR_SWITCH_FAILOVER);
+        SwitchMirrorResponse response = call.apply(new Question<>(
+                what, MirrorServiceGrpc.getSwitchMirrorMethod(), request, SwitchMirrorResponse::getError));
         AdminErrors.check(what, response.getError(), response.getErrorMessage());
         return response.getPlan();
     }
