@@ -3,6 +3,7 @@ package io.tidemark.wire;
 
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
 
+import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
@@ -94,6 +95,21 @@ public final class ShareStates {
             }
         }
         return lag;
+    }
+
+    /** The same, with a leader's count from the state's {@link #endOffset} in place of the offsets that it covers. */
+    public static long lag(
+            long startOffset,
+            ShareState state,
+            List<SkippedOffsets> skipped,
+            RetractedOffsets retracted,
+            long logEndOffset,
+            LagReading count) {
+        long from = Math.max(startOffset, endOffset(startOffset, state));
+        long lag = lag(startOffset, state, skipped, retracted, logEndOffset);
+        long covered = lag(from, EMPTY, skipped, retracted, Math.min(count.getCountedEndOffset(), logEndOffset));
+        // The count is later than the log's range, so it can include newer records.
+        return lag - covered + Math.min(covered, count.getRecords());
     }
 
     /** The number of offsets from one up to another that no gap skips. */

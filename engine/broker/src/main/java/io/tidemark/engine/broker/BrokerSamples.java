@@ -39,6 +39,7 @@ final class BrokerSamples implements AutoCloseable {
     private final GroupHost groups;
     private final ReplicaSurvey survey;
     private final LagReader reader;
+    private final LagReader forClients;
     private final LagClient peers;
     private final ShareRequests shares;
 
@@ -50,6 +51,7 @@ final class BrokerSamples implements AutoCloseable {
         metadata = broker.metadata();
         survey = new ReplicaSurvey(broker.dataPath().directory(), broker.clock());
         reader = new LagReader(survey, broker.dataPath().authorizer(), broker.clock());
+        forClients = LagReader.forClients(survey, broker.dataPath().authorizer(), broker.clock(), metadata::image);
         peers = new LagClient(broker.loops());
         shares = broker.groups().part(ShareRequests.class);
         broker.groups().provide(LagQueries.Transport.class, this::send);
@@ -69,7 +71,7 @@ final class BrokerSamples implements AutoCloseable {
     }
 
     LagService service() {
-        return new LagService(reader);
+        return new LagService(reader, forClients);
     }
 
     Samples replicas() throws InterruptedException, ExecutionException {
@@ -108,5 +110,6 @@ final class BrokerSamples implements AutoCloseable {
     public void close() {
         peers.close();
         reader.close();
+        forClients.close();
     }
 }

@@ -28,12 +28,12 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes consumer lag per subscription, that is, per group and topic. The first round of queries gets each partition's range
@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupSamples {
     private static final int AGES_MAX = 10_000;
+    private static final LagReading UNCOUNTED = LagReading.getDefaultInstance();
     private static final Comparator<Subscription> LARGEST_FIRST = Comparator.comparingLong(Subscription::lagRecords)
             .reversed()
             .thenComparing(subscription -> subscription.group().groupId())
@@ -66,10 +67,8 @@ public final class GroupSamples {
             throws InterruptedException {
         LagQueries leaders = new LagQueries(image, transport);
         Set<Position> partitions = new HashSet<>();
-        groups.forEach(group -> group.offsets().keySet().forEach(key -> partitions.add(new Position(key, -1))));
-        groups.stream()
-                .flatMap(group -> withoutCommit(group, image))
-                .forEach(key -> partitions.add(new Position(key, -1)));
+        groups.forEach(group -> group.offsets().keySet().forEach(key -> partitions.add(new Position(key))));
+        groups.stream().flatMap(group -> withoutCommit(group, image)).forEach(key -> partitions.add(new Position(key)));
         GroupSamples samples = new GroupSamples(image, leaders.read(partitions));
         List<Subscription> reported = samples.largest(groups, detailLimit);
         Set<Position> unread = reported.stream()
@@ -132,7 +131,7 @@ public final class GroupSamples {
         Map<UUID, Long> lost = new HashMap<>();
         group.offsets().forEach((key, committed) -> {
             ShareState state = committed.share();
-            LagReading range = state == null ? null : ranges.get(new Position(key, -1));
+            LagReading range = state == null ? null : ranges.get(new Position(key));
             if (state != null && range != null && committed.isPosition()) {
                 lost.merge(
                         key.topicId(),
@@ -159,7 +158,7 @@ public final class GroupSamples {
             Map<UUID, Double> lags = new HashMap<>();
             group.offsets().forEach((key, committed) -> {
                 if (committed.isPosition()) {
-                    lags.merge(key.topicId(), unfinished(key, committed), Double::sum);
+                    lags.merge(key.topicId(), unfinished(key, committed, UNCOUNTED), Double::sum);
                 }
             });
             lags.forEach((topicId, lag) -> {
@@ -178,7 +177,7 @@ public final class GroupSamples {
 
     /** NaN if unknown. */
     private double lag(PartitionKey key, long committed) {
-        LagReading range = ranges.get(new Position(key, -1));
+        LagReading range = ranges.get(new Position(key));
         return range == null
                 ? Double.NaN
                 : (double) ShareStates.lag(
@@ -199,22 +198,29 @@ public final class GroupSamples {
     }
 
     /** The lag without the records that a share group has finished; NaN if unknown. */
-    private double unfinished(PartitionKey key, CommittedOffset committed) {
-        LagReading range = ranges.get(new Position(key, -1));
-        ShareState state = committed.share();
-        return range == null || state == null
-                ? lag(key, committed.offset())
+    private double unfinished(PartitionKey key, CommittedOffset committed, LagReading count) {
+        LagReading range = ranges.get(new Position(key));
+        return range == null
+                ? Double.NaN
                 : (double) ShareStates.lag(
                         Math.max(committed.offset(), range.getLogStartOffset()),
-                        state,
+                        stateOf(committed),
                         skipped(key),
                         retracted(key),
-                        range.getHighWatermark());
+                        range.getHighWatermark(),
+                        count);
     }
 
-    /** Whether only transaction markers and aborted records follow the position. */
-    private static boolean holdsNoRecord(@Nullable LagReading reading) {
-        return reading != null && reading.hasAgeMs() && reading.getAgeMs() == 0;
+    private static ShareState stateOf(CommittedOffset committed) {
+        return Objects.requireNonNullElse(committed.share(), ShareStates.EMPTY);
+    }
+
+    /** The offsets that the leader has found to be no records. An age of 0 says that of all. */
+    private double unreadable(Group group, Position position, LagReading reading) {
+        CommittedOffset committed = Objects.requireNonNull(group.offsets().get(position.key()));
+        boolean hasNoRecord = reading.hasAgeMs() && reading.getAgeMs() == 0;
+        return unfinished(position.key(), committed, UNCOUNTED)
+                - (hasNoRecord ? 0 : unfinished(position.key(), committed, reading));
     }
 
     private Stream<Position> unread(Subscription subscription) {
@@ -227,7 +233,10 @@ public final class GroupSamples {
                 .stream()
                 .filter(entry -> entry.getValue().isPosition()
                         && lag(entry.getKey(), entry.getValue().offset()) > 0)
-                .map(entry -> new Position(entry.getKey(), entry.getValue().offset()));
+                .map(entry -> new Position(
+                        entry.getKey(),
+                        entry.getValue().offset(),
+                        ShareStates.endOffset(entry.getValue().offset(), stateOf(entry.getValue()))));
     }
 
     private void report(List<Subscription> subscriptions, Map<Position, LagReading> ages) {
@@ -239,8 +248,7 @@ public final class GroupSamples {
                     .mapToDouble(reading -> reading.hasAgeMs() ? reading.getAgeMs() / 1e3 : Double.NaN)
                     .reduce(0, Math::max);
             double unreadable = unread(subscription)
-                    .filter(position -> holdsNoRecord(ages.get(position)))
-                    .mapToDouble(position -> lag(position.key(), position.offset()))
+                    .mapToDouble(position -> unreadable(group, position, ages.getOrDefault(position, UNCOUNTED)))
                     .sum();
             out.add(
                     Metric.GROUP_LAG_RECORDS,

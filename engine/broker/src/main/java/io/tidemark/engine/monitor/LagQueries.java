@@ -40,13 +40,17 @@ public final class LagQueries {
         CompletableFuture<ReadLagResponse> send(BrokerImage broker, ReadLagRequest request);
     }
 
-    /** The offset is -1 for a query of the partition's range only. */
-    record Position(PartitionKey key, long offset) {
+    /** The offsets are -1 for a query of the partition's range only. */
+    record Position(PartitionKey key, long offset, long countFromOffset) {
+        Position(PartitionKey key) {
+            this(key, -1, -1);
+        }
+
         LagQuery toQuery() {
             LagQuery.Builder query = LagQuery.newBuilder()
                     .setTopicId(Uuids.toBytes(key.topicId()))
                     .setPartition(key.partition());
-            return (offset < 0 ? query : query.setOffset(offset)).build();
+            return (offset < 0 ? query : query.setOffset(offset).setCountFromOffset(countFromOffset)).build();
         }
     }
 
@@ -59,7 +63,7 @@ public final class LagQueries {
     public static CompletableFuture<Map<PartitionKey, LagReading>> ranges(
             ClusterImage image, Transport transport, Set<PartitionKey> keys) {
         return new LagQueries(image, transport)
-                .start(keys.stream().map(key -> new Position(key, -1)).collect(Collectors.toSet()))
+                .start(keys.stream().map(key -> new Position(key)).collect(Collectors.toSet()))
                 .thenApply(readings -> readings.entrySet().stream()
                         .collect(Collectors.toMap(each -> each.getKey().key(), Map.Entry::getValue)));
     }

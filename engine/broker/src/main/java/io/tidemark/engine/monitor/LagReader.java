@@ -11,7 +11,9 @@ import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.ReplicaSurvey.LedLog;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
@@ -19,12 +21,12 @@ import io.tidemark.v1.LagQuery;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.ReadLagResponse;
-import io.tidemark.wire.StoredTimes;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +55,8 @@ public final class LagReader implements AutoCloseable {
     private static final long READ_MS = 400;
 
     private final ReplicaSurvey survey;
-    private final Authorizer authorizer;
+    private final LagCounter counter = new LagCounter();
+    private final Access access;
     private final Clock clock;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0, 1, 2, TimeUnit.MINUTES, new ArrayBlockingQueue<>(QUEUED_MAX), new NamedThreads("tidemark-lag"));
@@ -61,40 +66,66 @@ public final class LagReader implements AutoCloseable {
 
     private record Position(PartitionKey key, int leaderEpoch, long offset, int retractions) {}
 
-    /** Starts no thread. */
+    /** Decides which partitions a caller may ask about. */
+    @FunctionalInterface
+    private interface Access {
+        /** Throws if it may ask about none. */
+        Predicate<PartitionKey> of(RequestContext context);
+    }
+
+    /** For other brokers. Starts no thread. */
     public LagReader(ReplicaSurvey survey, Authorizer authorizer, Clock clock) {
+        this(survey, clock, context -> {
+            authorizer.require(context, Permission.CLUSTER_ACTION, Authorizer.CLUSTER);
+            return key -> true;
+        });
+    }
+
+    private LagReader(ReplicaSurvey survey, Clock clock, Access access) {
         this.survey = survey;
-        this.authorizer = authorizer;
+        this.access = access;
         this.clock = clock;
+    }
+
+    /** A reader of their own, so that clients cannot crowd out the metrics. */
+    public static LagReader forClients(
+            ReplicaSurvey survey, Authorizer authorizer, Clock clock, Supplier<ClusterImage> images) {
+        return new LagReader(survey, clock, context -> key -> {
+            TopicImage topic = images.get().topics().get(key.topicId());
+            return topic != null && authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name());
+        });
     }
 
     /** Responds with one reading per query. All are unknown if too many requests are queued. */
     public CompletableFuture<ReadLagResponse> read(RequestContext context, ReadLagRequest request) {
-        authorizer.require(context, Permission.CLUSTER_ACTION, Authorizer.CLUSTER);
+        Predicate<PartitionKey> isAllowed = access.of(context);
         ControlLimits.check(request.getQueriesCount(), QUERIES_MAX, "queries");
         // Only these are queued, so the size of the request does not matter.
         List<Query> queries = request.getQueriesList().stream().map(Query::of).toList();
+        Set<PartitionKey> keys =
+                queries.stream().map(Query::key).filter(isAllowed).collect(Collectors.toSet());
         long deadlineMs = clock.monotonicMs() + READ_MS;
         try {
-            return CompletableFuture.supplyAsync(() -> respond(queries, ledLogs(queries), deadlineMs), thread);
+            return CompletableFuture.supplyAsync(() -> respond(queries, ledLogs(keys), deadlineMs), thread);
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.completedFuture(respond(queries, Map.of(), deadlineMs));
         }
     }
 
-    /** The offset is -1 if no age is requested. */
-    private record Query(PartitionKey key, long offset) {
+    /** The offsets are -1 if no age or count is requested. */
+    private record Query(PartitionKey key, long offset, long countFromOffset) {
         static Query of(LagQuery query) {
             UUID topicId = query.getTopicId().size() == 2 * Long.BYTES ? Uuids.of(query.getTopicId()) : new UUID(0, 0);
             return new Query(
-                    new PartitionKey(topicId, query.getPartition()), query.hasOffset() ? query.getOffset() : -1);
+                    new PartitionKey(topicId, query.getPartition()),
+                    query.hasOffset() ? query.getOffset() : -1,
+                    query.hasCountFromOffset() ? query.getCountFromOffset() : -1);
         }
     }
 
-    private Map<PartitionKey, LedLog> ledLogs(List<Query> queries) {
+    private Map<PartitionKey, LedLog> ledLogs(Set<PartitionKey> keys) {
         try {
-            return survey.led(queries.stream().map(Query::key).collect(Collectors.toSet())).stream()
-                    .collect(Collectors.toMap(LedLog::key, led -> led));
+            return survey.led(keys).stream().collect(Collectors.toMap(LedLog::key, led -> led));
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
             return Map.of();
@@ -117,7 +148,32 @@ public final class LagReader implements AutoCloseable {
             }
             response.addReadings(reading);
         }
+        // After all ages, because alerts depend on those, and a lag without a count is still an upper bound.
+        for (int i = 0; i < queries.size(); i++) {
+            LedLog led = logs.get(queries.get(i).key());
+            if (led != null && queries.get(i).countFromOffset() >= 0) {
+                response.getReadingsBuilder(i)
+                        .mergeFrom(count(led, queries.get(i).countFromOffset(), deadlineMs));
+            }
+        }
         return response.build();
+    }
+
+    private LagReading count(LedLog led, long offset, long deadlineMs) {
+        try {
+            return counter.count(
+                    led,
+                    Math.max(offset, led.logStartOffset()),
+                    survey.hidden(led.key(), HiddenRecords.class),
+                    () -> hasTime(deadlineMs));
+        } catch (IOException | RuntimeException failed) {
+            LOG.debug("Failed to count the records of {} from offset {}", led.key(), offset, failed);
+            return LagReading.getDefaultInstance();
+        }
+    }
+
+    private boolean hasTime(long deadlineMs) {
+        return clock.monotonicMs() < deadlineMs && !thread.isShutdown();
     }
 
     private OptionalLong ageMs(LedLog led, long offset, long deadlineMs) {
@@ -128,12 +184,12 @@ public final class LagReader implements AutoCloseable {
         Position position = new Position(led.key(), led.leaderEpoch(), offset, hidden.fingerprint());
         Long cachedMs = arrivalsMs.get(position);
         if (cachedMs != null) {
+            // The clock may have been corrected since.
+            arrivalsMs.put(position, Math.min(cachedMs, clock.wallMs()));
             return ageOf(cachedMs);
         }
         try {
-            return clock.monotonicMs() < deadlineMs && !thread.isShutdown()
-                    ? load(led, position, hidden)
-                    : OptionalLong.empty();
+            return hasTime(deadlineMs) ? load(led, position, hidden) : OptionalLong.empty();
         } catch (IOException | RuntimeException failed) {
             // The log may have been trimmed or closed meanwhile. Fetches and the scrubber report corruption.
             LOG.debug("Failed to read the arrival time at {}", position, failed);
@@ -163,22 +219,22 @@ public final class LagReader implements AutoCloseable {
         if (arrivalMs.isEmpty()) {
             return isAtEnd ? OptionalLong.of(0) : OptionalLong.empty();
         }
+        // After a clock was ahead, arrival times stay in the future. Such a record is at least as old as its first
+        // query.
+        long knownMs = Math.min(arrivalMs.getAsLong(), clock.wallMs());
         // A marker that is not written yet can change the result.
         if (oldest.isFinal() || !isAtEnd) {
-            arrivalsMs.put(position, arrivalMs.getAsLong());
+            arrivalsMs.put(position, knownMs);
         }
         if (arrivalsMs.size() > CACHED_MAX) {
             arrivalsMs.remove(arrivalsMs.keySet().iterator().next());
         }
-        return ageOf(arrivalMs.getAsLong());
+        return ageOf(knownMs);
     }
 
     /** At least 1, because 0 means that there is no record. */
     private OptionalLong ageOf(long arrivalMs) {
-        long wallMs = clock.wallMs();
-        return arrivalMs < 0 || StoredTimes.isInFuture(arrivalMs, wallMs)
-                ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(1, wallMs - arrivalMs));
+        return arrivalMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(1, clock.wallMs() - arrivalMs));
     }
 
     /** Call before the shards stop. It interrupts only as a last resort, because that closes a file that is being read. */

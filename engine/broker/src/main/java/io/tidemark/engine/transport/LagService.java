@@ -10,14 +10,21 @@ import io.tidemark.v1.ReadLagResponse;
 /** The gRPC adapter of {@link LagReader}. */
 public final class LagService extends LagServiceGrpc.LagServiceImplBase {
     private final LagReader reader;
+    private final LagReader forClients;
 
     /** Never blocks. */
-    public LagService(LagReader reader) {
+    public LagService(LagReader reader, LagReader forClients) {
+        this.forClients = forClients;
         this.reader = reader;
     }
 
     @Override
     public void readLag(ReadLagRequest request, StreamObserver<ReadLagResponse> observer) {
         UnaryCalls.later(request, observer, reader::read);
+    }
+
+    @Override
+    public void describeLag(ReadLagRequest request, StreamObserver<ReadLagResponse> observer) {
+        UnaryCalls.later(request, observer, forClients::read);
     }
 }

@@ -45,6 +45,7 @@ final class RpcPermissions {
         declare(FetchServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "ListOffsets");
         declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
         declare(LagServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReadLag");
+        declare(LagServiceGrpc.SERVICE_NAME, Permission.TOPIC_DESCRIBE, "DescribeLag");
         declare(TransactionPeerServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "Exchange");
         declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch", "ReadCopy");
 

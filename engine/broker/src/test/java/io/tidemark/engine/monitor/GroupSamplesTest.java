@@ -45,6 +45,7 @@ class GroupSamplesTest {
     private int queries;
     private long logStart = 10;
     private long recordsEnd = 100;
+    private long countedEnd;
 
     @Test
     void sumsRetainedRecordsAndTakesTheOldest() throws Exception {
@@ -65,6 +66,16 @@ class GroupSamplesTest {
                 .contains(
                         "group_lag_records{group=\"done\",topic=\"orders\"} 0.0",
                         "group_lag_records{group=\"half\",topic=\"orders\"} 4.0");
+    }
+
+    @Test
+    void theLeadersCountReplacesTheOffsetsThatItCovers() throws Exception {
+        countedEnd = 80;
+
+        assertThat(scrape(image(inSync(1)), List.of(group("half", 40), group("past", 90))))
+                .contains(
+                        "group_lag_records{group=\"half\",topic=\"orders\"} 40.0",
+                        "group_lag_records{group=\"past\",topic=\"orders\"} 10.0");
     }
 
     @Test
@@ -202,6 +213,8 @@ class GroupSamplesTest {
                 .forEach(query -> response.addReadings(LagReading.newBuilder()
                         .setLogStartOffset(logStart)
                         .setHighWatermark(100)
+                        .setCountedEndOffset(countedEnd)
+                        .setRecords(Math.max(0, countedEnd - query.getCountFromOffset()) / 2)
                         .setAgeMs(query.getOffset() >= recordsEnd ? 0 : 1_000 * (100 - query.getOffset()))));
         return broker.brokerId() == 3
                 ? CompletableFuture.failedFuture(new IOException("refused"))

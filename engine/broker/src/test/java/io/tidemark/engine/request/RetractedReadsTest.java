@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.monitor.LagReader;
 import io.tidemark.engine.replication.OffsetInput;
-import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.TableChanges;
@@ -24,11 +22,8 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
-import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ListedOffset;
 import io.tidemark.v1.ProduceRequest;
-import io.tidemark.v1.ReadLagRequest;
-import io.tidemark.v1.ReadLagResponse;
 import io.tidemark.v1.Record;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
@@ -408,31 +403,6 @@ class RetractedReadsTest {
 
         assertThat(response.getSerializedSize()).isLessThan(200);
         assertThat(response.getThrottleTimeMs()).isPositive();
-    }
-
-    @Test
-    void aLagOfOnlyHiddenRecordsHasNoAge() {
-        write(Compression.NONE, 100, 101);
-        ReplicaSurvey survey = new ReplicaSurvey(broker.path().directory(), broker.clock());
-        try (LagReader lag = new LagReader(survey, Authorizer.ALLOW_ALL, broker.clock())) {
-            assertThat(ageMs(lag, 1)).isPositive();
-
-            broker.put(row(1, 2).build());
-
-            assertThat(ageMs(lag, 1)).isZero();
-            assertThat(ageMs(lag, 0)).isPositive();
-        }
-    }
-
-    private long ageMs(LagReader lag, long offset) {
-        ReadLagRequest.Builder request = ReadLagRequest.newBuilder();
-        request.addQueriesBuilder()
-                .setTopicId(WireIds.toWire(SteppedBroker.TOPIC_ID))
-                .setOffset(offset);
-        Outcome<ReadLagResponse> outcome = new Outcome<>();
-        var unused = lag.read(RequestContext.LOCAL, request.build()).thenAccept(outcome::respond);
-        LagReading reading = outcome.await().getReadings(0);
-        return reading.hasAgeMs() ? reading.getAgeMs() : -1;
     }
 
     @Test

@@ -182,7 +182,7 @@ public enum Metric {
     GROUP_LAG_RECORDS(
             Section.GROUP,
             "tidemark_group_lag_records",
-            "Retained offsets from the committed offset to the high watermark that are not retracted, summed over partitions with unread records",
+            "Retained records that a consumer will get from the committed offset to the high watermark, summed over partitions with unread records",
             "group",
             "topic"),
     GROUP_LAG_SECONDS(

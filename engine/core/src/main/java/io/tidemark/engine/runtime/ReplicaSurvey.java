@@ -23,12 +23,14 @@ public final class ReplicaSurvey {
      * A partition that this broker leads. Callers may only read from the log.
      *
      * @param highWatermark as consumers see it, which excludes what a mirror's cut withholds
+     * @param transactionsEndOffset the end of the last transactional batch or marker
      */
     public record LedLog(
             PartitionKey key,
             int leaderEpoch,
             long logStartOffset,
             long highWatermark,
+            long transactionsEndOffset,
             PartitionLog log,
             MirrorCuts.Visibility visibility) {}
 
@@ -69,6 +71,7 @@ public final class ReplicaSurvey {
                             state.leaderEpoch(),
                             state.logStartOffset(),
                             host.reachableEnd(state.highWatermark()),
+                            host.replica().transactions().markers().endOffset(),
                             host.log(),
                             host.storedCut().visibility());
                 });

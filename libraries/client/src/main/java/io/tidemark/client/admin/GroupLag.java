@@ -9,11 +9,11 @@ import java.util.OptionalLong;
  * @param committedOffset offset of the next record to read
  * @param logStartOffset first offset of the log
  * @param endOffset the high watermark, which includes the records that an open transaction holds back; lower if only transaction
- *     markers and aborted records are left before it
+ *     markers and aborted records are left before it, in a topic without retractions
  * @param lagMs age of the oldest unread record by the local clock; 0 if there is none; empty if it cannot be fetched or has
  *     no timestamp, a negative one or one in the future
- * @param finished the offsets between the committed offset and the end that a share group has finished, an offset gap skips, or a
- *     retraction hides
+ * @param finished the offsets between the committed offset and the end that have no record for a consumer, or that a share group has
+ *     finished
  */
 public record GroupLag(long committedOffset, long logStartOffset, long endOffset, OptionalLong lagMs, long finished) {
     /** The lag of a consumer group. */

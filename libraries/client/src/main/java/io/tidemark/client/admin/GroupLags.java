@@ -11,8 +11,6 @@ import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.wire.RetractedOffsets;
-import io.tidemark.wire.ShareStates;
 import io.tidemark.wire.StoredTimes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -57,15 +55,14 @@ final class GroupLags {
             ((IsolationSwitch) consumer).readUncommitted();
             search.advance(consumer);
         }
-        RetractedOffsets.Index retracted = RetractionClient.hiddenAt(
+        LagCounts counts = LagCounts.read(
                 config,
                 search.committed.entrySet().stream()
                         .filter(each -> !search.emptyUntil.containsKey(each.getKey()))
                         .map(Map.Entry::getValue)
                         .toList());
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
-        search.committed.forEach((partition, offset) -> lags.put(
-                partition, search.lag(partition, offset, retracted.of(offset.getTopicId(), offset.getPartition()))));
+        search.committed.forEach((partition, offset) -> lags.put(partition, search.lag(partition, offset, counts)));
         return lags;
     }
 
@@ -119,13 +116,12 @@ final class GroupLags {
         }
     }
 
-    private GroupLag lag(TopicPartition partition, CommittedOffset offset, RetractedOffsets retracted) {
+    private GroupLag lag(TopicPartition partition, CommittedOffset offset, LagCounts counts) {
         long first = first(partition);
         // Transaction markers and aborted records alone are no lag, also for callers that subtract the offsets.
         boolean isRead = emptyUntil.containsKey(partition);
-        long end = isRead ? Math.min(first, end(partition)) : end(partition);
-        long unfinished =
-                isRead ? 0 : ShareStates.lag(first, offset.getShare(), offset.getSkippedList(), retracted, end);
+        long end = isRead && !offset.getHasRetractions() ? Math.min(first, end(partition)) : end(partition);
+        long unfinished = isRead ? 0 : counts.lag(offset, first, end);
         return new GroupLag(
                 offset.getOffset(),
                 starts.getOrDefault(partition, 0L),

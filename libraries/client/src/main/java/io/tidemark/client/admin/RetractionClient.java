@@ -56,7 +56,7 @@ public final class RetractionClient implements AutoCloseable {
     }
 
     /** What retractions hide in the partitions of a group's offsets. It asks the cluster only if one of their topics may have any. */
-    public static RetractedOffsets.Index hiddenAt(ClientConfig config, Collection<CommittedOffset> offsets) {
+    static RetractedOffsets.Index hiddenAt(ClientConfig config, Collection<CommittedOffset> offsets) {
         Set<ByteString> topicIds = offsets.stream()
                 .filter(CommittedOffset::getHasRetractions)
                 .map(CommittedOffset::getTopicId)

@@ -5,6 +5,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.LagCounts;
 import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
@@ -14,7 +15,6 @@ import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.wire.RetractedOffsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -70,9 +70,9 @@ public final class ClusterSource implements AutoCloseable {
         }
     }
 
-    /** What retractions hide in the partitions of these offsets. */
-    public RetractedOffsets.Index retracted(List<CommittedOffset> offsets) {
-        return RetractionClient.hiddenAt(currentConfig(), offsets);
+    /** How many records follow these offsets. */
+    public LagCounts lagCounts(List<CommittedOffset> offsets) {
+        return LagCounts.read(currentConfig(), offsets);
     }
 
     /** Never fails, because views are useful without sizes. */

@@ -6,6 +6,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
 import io.tidemark.client.admin.GroupStarts;
+import io.tidemark.client.admin.LagCounts;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.ClusterSource;
@@ -17,8 +18,6 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupMember;
 import io.tidemark.v1.TransactionInfo;
-import io.tidemark.wire.RetractedOffsets;
-import io.tidemark.wire.ShareStates;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +37,6 @@ final class GroupViews {
     private static final int GROUPS_PER_PAGE = 20;
 
     private static final int MEMBERS_MAX = 200;
-
-    /** Each costs a read of one batch, so only the smallest lags are checked for records. */
-    private static final int PROBES_MAX = 500;
 
     /** A selection by topic or an order by lag describes every group, up to these limits. */
     private static final int EXAMINED_MAX = 1_000;
@@ -107,11 +102,9 @@ final class GroupViews {
 
     record Detail(Group group, List<Member> members, Page<Offset> offsets, List<Blockers.Blocker> blockers) {}
 
-    /** Both ends of some partitions. Either is missing if it is unknown. Retracted records between them are no lag. */
+    /** Both ends of some partitions. Either is missing if it is unknown. */
     private record Ends(
-            Map<TopicPartition, OffsetRange> written,
-            Map<TopicPartition, OffsetRange> stable,
-            RetractedOffsets.Index retracted) {}
+            Map<TopicPartition, OffsetRange> written, Map<TopicPartition, OffsetRange> stable, LagCounts counts) {}
 
     private final ClusterSource source;
     private final Supplier<OpenTransactions> transactions;
@@ -183,14 +176,12 @@ final class GroupViews {
     private List<Group> rows(GroupAdmin groups, Map<String, DescribeGroupResponse> described, String topic) {
         List<DescribeGroupResponse> all = List.copyOf(described.values());
         Ends ends = ends(all);
-        Map<TopicPartition, Long> recordEnds =
-                recordEnds(groups, all.stream().flatMap(GroupViews::positions).toList(), ends);
         InFlight inFlight = InFlight.read(groups, "", all);
         List<Group> rows = new ArrayList<>();
         described.forEach((id, group) -> rows.add(row(
                 id,
                 group,
-                standings(group, ends, recordEnds, Map.of()).values(),
+                standings(group, ends, Map.of()).values(),
                 inFlight.of(
                         id,
                         group,
@@ -216,10 +207,7 @@ final class GroupViews {
                         .filter(offset -> page.items().contains(partitionOf(offset))
                                 && ends.written.containsKey(partitionOf(offset)))
                         .toList());
-        List<CommittedOffset> others = positions(group)
-                .filter(offset -> !lags.containsKey(partitionOf(offset)))
-                .toList();
-        Map<TopicPartition, Standing> standings = standings(group, ends, recordEnds(groups, others, ends), lags);
+        Map<TopicPartition, Standing> standings = standings(group, ends, lags);
         InFlight inFlight = InFlight.read(groups, id, List.of(group));
         return new Detail(
                 row(id, group, standings.values(), inFlight.of(id, group, any -> true)),
@@ -271,7 +259,7 @@ final class GroupViews {
         return new Ends(
                 written,
                 stable,
-                source.retracted(groups.stream().flatMap(GroupViews::positions).toList()));
+                source.lagCounts(groups.stream().flatMap(GroupViews::positions).toList()));
     }
 
     /** A member can be held back before its first commit, so assigned partitions count too. */
@@ -288,10 +276,7 @@ final class GroupViews {
     }
 
     private static Map<TopicPartition, Standing> standings(
-            DescribeGroupResponse group,
-            Ends ends,
-            Map<TopicPartition, Long> recordEnds,
-            Map<TopicPartition, GroupLag> lags) {
+            DescribeGroupResponse group, Ends ends, Map<TopicPartition, GroupLag> lags) {
         Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
         committed(group).forEach(offset -> commits.put(partitionOf(offset), offset));
         Map<TopicPartition, CommittedOffset> positions = new HashMap<>();
@@ -304,13 +289,6 @@ final class GroupViews {
             GroupLag read = lags.get(partition);
             CommittedOffset position = positions.get(partition);
             Long lag = position == null ? null : lag(position, ends);
-            if ((read != null && read.records() == 0)
-                    || (position != null
-                            && position.getOffset() >= recordEnds.getOrDefault(partition, Long.MAX_VALUE)
-                            && lag != null)) {
-                // Only transaction markers and aborted records are left.
-                lag = 0L;
-            }
             standings.put(
                     partition,
                     new Standing(
@@ -346,34 +324,6 @@ final class GroupViews {
         } catch (TidemarkException e) {
             return Map.of();
         }
-    }
-
-    /**
-     * For each partition, the lowest of the offsets after which only transaction markers and aborted records are left. A round
-     * reads each partition at one offset, from the highest down to the first that has a record.
-     */
-    private static Map<TopicPartition, Long> recordEnds(GroupAdmin groups, List<CommittedOffset> offsets, Ends ranges) {
-        ToLongFunction<CommittedOffset> lagOf = offset -> Objects.requireNonNullElse(lag(offset, ranges), 0L);
-        List<CommittedOffset> left = new ArrayList<>(offsets.stream()
-                .filter(offset -> lagOf.applyAsLong(offset) > 0)
-                .sorted(Comparator.comparingLong(lagOf))
-                .limit(PROBES_MAX)
-                .toList());
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        while (!left.isEmpty()) {
-            Map<TopicPartition, CommittedOffset> round = new HashMap<>();
-            left.forEach(offset -> round.putIfAbsent(partitionOf(offset), offset));
-            Map<TopicPartition, GroupLag> lags = lags(groups, List.copyOf(round.values()));
-            left.removeIf(offset -> {
-                GroupLag lag = lags.get(partitionOf(offset));
-                if (lag == null || lag.records() > 0) {
-                    return true;
-                }
-                ends.put(partitionOf(offset), lag.committedOffset());
-                return offset.getOffset() >= lag.committedOffset();
-            });
-        }
-        return ends;
     }
 
     private static Group row(
@@ -441,14 +391,7 @@ final class GroupViews {
 
     private static @Nullable Long lag(CommittedOffset offset, Ends ends) {
         OffsetRange range = ends.written.get(partitionOf(offset));
-        return range == null
-                ? null
-                : ShareStates.lag(
-                        range.clamp(offset.getOffset()),
-                        offset.getShare(),
-                        offset.getSkippedList(),
-                        ends.retracted.of(offset.getTopicId(), offset.getPartition()),
-                        range.end());
+        return range == null ? null : ends.counts.lag(offset, range.start(), range.end());
     }
 
     private static Stream<CommittedOffset> committed(DescribeGroupResponse group) {

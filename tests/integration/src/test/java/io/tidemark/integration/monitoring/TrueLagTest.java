@@ -61,7 +61,7 @@ class TrueLagTest {
                 await().untilAsserted(() -> {
                     GroupLag lag = lagAt("held", committed);
                     assertThat(lag.endOffset()).isEqualTo(4);
-                    assertThat(lag.records()).isEqualTo(4 - committed);
+                    assertThat(lag.records()).isEqualTo(Math.min(2, 4 - committed));
                     assertThat(lag.lagMs().orElse(0)).isPositive();
                 });
             }
@@ -69,6 +69,33 @@ class TrueLagTest {
             producer.abort();
             await().untilAsserted(
                             () -> assertThat(lagAt("held", 1)).isEqualTo(new GroupLag(1, 0, 1, OptionalLong.of(0))));
+        }
+    }
+
+    @Test
+    void markersAndAbortedRecordsBetweenOthersAreNoLag() {
+        ADMIN.createTopic("mixed", 1, 1, Map.of());
+        try (TransactionalProducer producer =
+                        TransactionalProducer.create(CLUSTER.clientConfig().with("transactional.id", "mixed"));
+                Console console = new Console(CLUSTER.clientConfig())) {
+            for (int i = 0; i < 5; i++) {
+                producer.begin();
+                IntStream.range(0, 3)
+                        .mapToObj(unused -> producer.send(ProducerRecord.of("mixed", null, new byte[1])))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                if (i % 2 == 0) {
+                    producer.commit();
+                } else {
+                    producer.abort();
+                }
+            }
+
+            await().untilAsserted(() -> {
+                assertThat(lagAt("mixed", 1).endOffset()).isEqualTo(20);
+                assertThat(lagAt("mixed", 1).records()).isEqualTo(8);
+                assertThat(console.get("groups?q=mixed")).contains("\"lag\":\"8\"");
+            });
         }
     }
 
@@ -104,6 +131,7 @@ class TrueLagTest {
                             .addSpans(span.setStartOffset(100).setEndOffset(110))
                             .build()));
 
+            assertThat(lagAt("repaired", 100)).isEqualTo(new GroupLag(100, 0, 110, OptionalLong.of(0), 10));
             assertThat(lagAt("repaired", 99).records()).isEqualTo(1);
             assertThat(lagAt("repaired", 10).records()).isEqualTo(30);
             assertThat(console.get("groups?q=repaired")).contains("\"lag\":\"30\"");
