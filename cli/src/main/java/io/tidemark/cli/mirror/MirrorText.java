@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Renders links and plans as text. */
 final class MirrorText {
+    /** Of more partitions, a plan shows only those with a lag or a problem. */
+    private static final int PLANNED_PARTITIONS_MAX = 200;
+
     private MirrorText() {}
 
     static void describe(Terminal terminal, LinkStatus link, boolean wide) {
@@ -86,7 +89,19 @@ final class MirrorText {
                 terminal,
                 warnings.stream().filter(warning -> !Warnings.isLoss(warning)).toList());
         recoveryPoint(terminal, link);
-        partitions(terminal, link.partitions());
+        List<Partition> shown = link.partitions().size() <= PLANNED_PARTITIONS_MAX
+                ? link.partitions()
+                : link.partitions().stream()
+                        .filter(row -> !row.message().isEmpty()
+                                || !row.gaps().isEmpty()
+                                || Objects.requireNonNullElse(row.lagRecords(), 0L) > 0)
+                        .limit(PLANNED_PARTITIONS_MAX)
+                        .toList();
+        partitions(terminal, shown);
+        if (shown.size() < link.partitions().size()) {
+            terminal.line(
+                    "'tidemark mirror describe' lists all " + link.partitions().size() + " partitions.");
+        }
         if (plan.getOffsetGapsCount() > 0) {
             terminal.line("");
             Table gaps = new Table("TOPIC", "OFFSET-GAP");

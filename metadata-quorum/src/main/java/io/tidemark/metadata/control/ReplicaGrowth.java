@@ -46,7 +46,9 @@ public final class ReplicaGrowth {
         List<ReplicaChange> changes = new ArrayList<>();
         for (int number = 0; number < topic.partitions().size(); number++) {
             PartitionImage partition = topic.partitions().get(number);
-            List<Integer> target = mayGrow(partition, replicationFactor)
+            List<Integer> target = mayGrow(
+                            partition,
+                            Math.min(replicationFactor, image.brokers().size()))
                     ? grown(image, topic.topicId(), partition, number, replicationFactor)
                     : partition.replicas();
             if (target.size() > partition.replicas().size()) {

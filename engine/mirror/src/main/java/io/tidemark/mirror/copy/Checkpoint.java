@@ -223,12 +223,16 @@ final class Checkpoint {
         }
     }
 
-    /** The row to submit now, if any. */
-    @Nullable
-    MirrorPartitionRecord poll(long nowMs) {
-        if (!isPending() || (sentSequence == row.getSequence() && nowMs - sentAtMs < RETRY_MS)) {
-            return null;
-        }
+    boolean isDue(long nowMs) {
+        return isPending() && (sentSequence != row.getSequence() || nowMs - sentAtMs >= RETRY_MS);
+    }
+
+    long sentAtMs() {
+        return sentAtMs;
+    }
+
+    /** The row to submit. */
+    MirrorPartitionRecord send(long nowMs) {
         sentSequence = row.getSequence();
         sentAtMs = nowMs;
         return row.build();

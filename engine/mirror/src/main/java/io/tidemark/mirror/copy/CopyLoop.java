@@ -18,7 +18,9 @@ public final class CopyLoop {
     /** How often {@link #step} must run when nothing is posted. */
     public static final long TICK_MS = 20;
 
-    private static final int ROWS_MAX = 250;
+    /** With one more row, this fits into a metadata entry. Each entry costs time in proportion to all rows. */
+    private static final int ROWS_BYTES = 400 << 10;
+
     private static final int LOCAL_READS_MAX = 16;
 
     /** A quarter of a shard's request queue, which clients share. Imports without batches count too. */
@@ -34,6 +36,7 @@ public final class CopyLoop {
     private final CopyLimits limits;
     private final Clock clock;
     private final Buffers buffers;
+    private final int rowsBytes;
 
     /** In order of priority. */
     private final Map<String, LinkCopier> links = new LinkedHashMap<>();
@@ -46,6 +49,11 @@ public final class CopyLoop {
 
     /** A loop without work. */
     public CopyLoop(CopyPorts ports, CopyLimits limits, Clock clock) {
+        this(ports, limits, clock, ROWS_BYTES);
+    }
+
+    CopyLoop(CopyPorts ports, CopyLimits limits, Clock clock, int rowsBytes) {
+        this.rowsBytes = rowsBytes;
         this.ports = ports;
         this.limits = limits;
         this.clock = clock;
@@ -70,19 +78,34 @@ public final class CopyLoop {
     public void step() {
         long nowMs = clock.monotonicMs();
         fetch(nowMs);
-        List<MirrorPartitionRecord> rows = new ArrayList<>();
+        List<Checkpoint> due = new ArrayList<>();
         for (LinkCopier link : links.values()) {
             for (PartitionCopier copier : link.copiers()) {
-                if (copier.checkpoint().isPending()) {
-                    copier.checkpoint().onStored(ports.stored(copier.task().key()));
+                Checkpoint checkpoint = copier.checkpoint();
+                if (checkpoint.isPending()) {
+                    checkpoint.onStored(ports.stored(copier.task().key()));
                 }
-                MirrorPartitionRecord row = storing || rows.size() == ROWS_MAX ? null : copier.pollCheckpoint(nowMs);
-                if (row != null) {
-                    rows.add(row);
+                if (!storing) {
+                    copier.offerProgress(nowMs);
+                    if (checkpoint.isDue(nowMs)) {
+                        due.add(checkpoint);
+                    }
                 }
                 importNext(copier, nowMs);
                 readLocal(copier, nowMs);
             }
+        }
+        store(due, nowMs);
+    }
+
+    /** Those that have waited longest go first. Imports wait for checkpoints, so one that never got a turn would stop its copy. */
+    private void store(List<Checkpoint> due, long nowMs) {
+        due.sort(Comparator.comparingLong(Checkpoint::sentAtMs));
+        List<MirrorPartitionRecord> rows = new ArrayList<>();
+        for (int bytes = 0; rows.size() < due.size() && bytes < rowsBytes; ) {
+            MirrorPartitionRecord row = due.get(rows.size()).send(nowMs);
+            bytes += row.getSerializedSize();
+            rows.add(row);
         }
         if (!rows.isEmpty()) {
             storing = true;

@@ -18,6 +18,15 @@ final class FetchLane {
     /** Under a steady load, this pause between rounds of polls lets each one carry several batches. */
     private static final long LINGER_MS = 10;
 
+    /** Bounds the age of the recovery point and of the log start on an idle partition. */
+    private static final int POLL_MS = 200;
+
+    /** Below the time after which a source counts as silent. */
+    private static final int POLL_MAX_MS = 1_500;
+
+    /** Polls become longer rather than have the source look at more idle partitions than this. */
+    private static final int POLLED_PER_MS = 10;
+
     private static final long QUICK_MS = 1_000;
     private static final long SLOW_MS = 3_000;
 
@@ -36,6 +45,15 @@ final class FetchLane {
 
     int windowBytes() {
         return windowBytes;
+    }
+
+    int pollMs() {
+        return Math.max(POLL_MS, Math.min(POLL_MAX_MS, partitions / POLLED_PER_MS));
+    }
+
+    /** Among how many fetches of this kind the memory is divided. All polls wait at once, in half of it. */
+    int fetchesLike(List<PartitionCopier> due) {
+        return due.get(0).isBehind() ? BULK_FETCHES : Math.max(BULK_FETCHES, 2 * partitions / PARTITIONS_MAX);
     }
 
     boolean isUnused() {

@@ -16,9 +16,6 @@ import java.util.Map;
 
 /** The partitions that a broker copies for one link, and their fetches. */
 final class LinkCopier {
-    /** Bounds the age of the recovery point and of the log start on an idle partition. */
-    private static final int POLL_MS = 200;
-
     private final CopyPorts ports;
     private final CopyLimits limits;
     private final Clock clock;
@@ -123,7 +120,7 @@ final class LinkCopier {
             FetchLane lane = entry.getValue();
             List<PartitionCopier> due = lane.next(nowMs);
             if (!due.isEmpty()) {
-                long fairBytes = Math.max(limits.chunkBytes(), shareBytes / lanes.size() / FetchLane.BULK_FETCHES);
+                long fairBytes = Math.max(limits.chunkBytes(), shareBytes / lanes.size() / lane.fetchesLike(due));
                 int maxBytes = (int) Math.min(lane.windowBytes(), Math.min(allowedBytes, fairBytes));
                 return send(entry.getKey(), lane, due, maxBytes, shareBytes, nowMs);
             }
@@ -151,7 +148,7 @@ final class LinkCopier {
                 maxBytes,
                 partitionBytes,
                 neededBytes,
-                due.get(0).isBehind() ? 0 : POLL_MS);
+                due.get(0).isBehind() ? 0 : lane.pollMs());
         reservedBytes += neededBytes;
         throttle.onRead(expectedBytes(fetch), clock.monotonicMs());
         lane.onSent(fetch, due, nowMs);

@@ -428,9 +428,8 @@ final class PartitionCopier {
         recoveryPoint.onCommitted(committedOffset, clock.wallMs());
     }
 
-    /** The row to submit now, if any. */
-    @Nullable
-    MirrorPartitionRecord pollCheckpoint(long nowMs) {
+    /** Lets the checkpoint decide whether to save the progress. */
+    void offerProgress(long nowMs) {
         if (queue.committedOffset() >= 0) {
             // The wait for a turn to fetch is no silence, or a busy broker would save all its checkpoints again and
             // again.
@@ -440,7 +439,6 @@ final class PartitionCopier {
             checkpoint.offerProgress(completeMs, queue.committedOffset(), sourceEndOffset, nowMs - sinceMs, nowMs);
         }
         checkpoint.offerCutFrom(cut.fromOffset(), nowMs);
-        return checkpoint.poll(nowMs);
     }
 
     private void stop(PlanWarning cause) {

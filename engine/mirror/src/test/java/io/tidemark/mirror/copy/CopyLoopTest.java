@@ -38,6 +38,17 @@ class CopyLoopTest {
     }
 
     @Test
+    void everyPartitionGetsItsCheckpointFromAQuorumThatCannotKeepUp() {
+        CopyRig wide = new CopyRig(100);
+        wide.throttleCheckpoints(300, 4_000);
+        wide.sources.forEach(log -> log.append(1, 10));
+
+        wide.run(240_000);
+
+        wide.assertCopied();
+    }
+
+    @Test
     void lostAndLateImportsNeitherSkipNorRepeatABatch() {
         rig.importLoss = 0.3;
         rig.sources.forEach(log -> log.append(100, 300));

@@ -58,6 +58,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
     final Map<Integer, MirrorPartitionRecord> rows = new HashMap<>();
     private CopyLoop loop = new CopyLoop(this, LIMITS, this);
+    private long storeMs = 5;
     private int leaderEpoch;
     private int importsInFlight;
     private long nowMs;
@@ -90,6 +91,13 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                 throttleBytesPerS,
                 tasks,
                 Collections.emptySet())));
+    }
+
+    /** The quorum takes few rows at a time, and is slow. */
+    void throttleCheckpoints(int rowsBytes, long delayMs) {
+        storeMs = delayMs;
+        loop = new CopyLoop(this, LIMITS, this, rowsBytes);
+        configure(false, 0);
     }
 
     /** Another broker takes over, with only the logs and the rows. */
@@ -206,9 +214,9 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     @Override
     public void store(List<MirrorPartitionRecord> submitted, Runnable done) {
         if (!quorumDown) {
-            after(5, () -> submitted.forEach(row -> rows.put(row.getPartition(), row)));
+            after(storeMs, () -> submitted.forEach(row -> rows.put(row.getPartition(), row)));
         }
-        after(3, done);
+        after(storeMs - 2, done);
     }
 
     @Override
