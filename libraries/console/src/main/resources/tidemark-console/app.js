@@ -76,7 +76,8 @@ function menu(active) {
 /** Copies a toolbar's fields to the URL. @param {Event} event */
 function applyForm(event) {
   const form = event.target instanceof Element && event.target.closest("form");
-  if (!form) return;
+  // A date without a time has no value, and would pass for no condition.
+  if (!form || !form.checkValidity()) return;
   const values = new FormData(form);
   const names = [...form.querySelectorAll("[name]")].map((field) => field.getAttribute("name") ?? "");
   const changes = Object.fromEntries(names.map((name) => [name, String(values.get(name) ?? "")]));

@@ -193,9 +193,23 @@ async function aSearchPausesStopsAndCompletes() {
     await page.locator("[name=key]").fill("user-19999");
     await see("Complete · 1 match in 20,000 records");
   });
+  await page.locator("[name=lastOffset]").fill("19,999");
+  await page.waitForURL(/lastOffset/);
+  await see("Complete · 1 match");
+  await page.locator("[name=since]").pressSequentially("01312026");
+  await page.getByText("Complete").waitFor({ state: "hidden" });
+  await check("search-date-only");
+  await page.locator("[name=since]").fill("2020-01-31T10:00:01");
   await page.locator("[name=firstOffset]").fill("x");
   await see("firstOffset must be a whole number");
   await check("search-invalid");
+}
+
+async function tablesFit() {
+  const cutOff = await page
+    .locator(".scroll:has(> .list)")
+    .evaluateAll((boxes) => boxes.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.innerText));
+  assert.deepEqual(cutOff, [], "a table is wider than the window");
 }
 
 async function aGroupWithoutACommitIsNotHealthy() {
@@ -203,6 +217,7 @@ async function aGroupWithoutACommitIsNotHealthy() {
   await see("Up to 1");
   await page.getByLabel("Sort by").selectOption("lag");
   await page.locator("tbody tr:first-child", { hasText: "billing" }).waitFor();
+  await tablesFit();
   await check("groups-by-lag");
   await page.goto(`${origin}/#/topic?name=dead`);
   await follow("Groups");
@@ -213,10 +228,7 @@ async function aGroupWithoutACommitIsNotHealthy() {
   await see("has no commit yet in dead-0 at 0");
   await see("dead [0, 1]");
   await page.getByRole("cell", { name: "127.0.0.1", exact: true }).waitFor();
-  const cutOff = await page
-    .locator(".scroll:has(> .list)")
-    .evaluateAll((boxes) => boxes.filter((box) => box.scrollWidth > box.clientWidth).map((box) => box.innerText));
-  assert.deepEqual(cutOff, [], "a table is wider than the window");
+  await tablesFit();
   await check("group-without-commit");
 }
 

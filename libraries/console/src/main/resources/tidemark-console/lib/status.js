@@ -41,6 +41,8 @@ function showFailure(failure) {
 function showCluster(cluster) {
   const stale = "No leader can be elected. Brokers and partitions are shown as last known, and may be down.";
   document.body.classList.toggle("no-controller", cluster.controller < 0);
+  const { OFFLINE, UNDER_MIN_ISR, UNDER_REPLICATED } = cluster.states;
+  document.body.classList.toggle("impaired", OFFLINE + UNDER_MIN_ISR + UNDER_REPLICATED > 0);
   patch(byId("cluster-id"), cluster.id);
   patch(byId("status"), summary(cluster));
   patch(byId("banner"), cluster.controller < 0 && notice("bad", "The cluster has no active controller", stale));

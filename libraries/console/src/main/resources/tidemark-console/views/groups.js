@@ -22,9 +22,9 @@ export const groups = ({ q, page, sort, topic }) => [
   ),
 ];
 
-/** @param {Group} group */
+/** "Stable" describes only the assignment, so it is never green. @param {Group} group */
 export function groupBadge({ state }) {
-  return state === "stable" ? badge("good", state) : badge(state === "reconciling" ? "warn" : "neutral", state);
+  return badge(state === "reconciling" ? "warn" : "neutral", state);
 }
 
 /** Without a commit, only the reader knows where it began. @param {Long | undefined} lag @param {boolean} isBound */
@@ -50,7 +50,6 @@ function render(page, topic) {
       ["Group", ({ id }) => h("a", { class: "name", href: href("group", { name: id }) }, id)],
       ["Type", ({ type }) => type ?? UNKNOWN],
       ["State", groupBadge],
-      ["Coordinator", ({ coordinator }) => (coordinator === undefined ? UNKNOWN : `Broker ${coordinator}`)],
       ["Members", ({ members }) => count(members), "number"],
       ["Partitions", ({ partitions, hidesTopics }) => [count(partitions), hidesTopics && " + hidden"], "number"],
       ["In flight", ({ inFlight }) => count(inFlight), "number"],

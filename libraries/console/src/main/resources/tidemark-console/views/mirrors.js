@@ -23,8 +23,8 @@ export const mirrors = (params) => [
   panel({ route: "mirrors", params, everyMs: 3000 }, render),
 ];
 
-/** @param {{links: Link[], partitions: Page<Partition>}} data */
-function render({ links, partitions }) {
+/** The links, after a notice for each that has a problem. @param {Link[]} links */
+export function linkCard(links) {
   const linkRows = table(links, "No link copies topics into this cluster. Add one with 'tidemark mirror create'.", [
     ["Link", ({ name }) => h("strong", {}, name)],
     ["Phase", ({ phase, problem }) => badge(problem ? "warn" : "good", phase)],
@@ -33,6 +33,16 @@ function render({ links, partitions }) {
     ["Lag at last contact", ({ lag }) => count(lag), "number"],
     ["Recovery point", ({ recoveryPointMs }) => duration(recoveryPointMs), "number"],
   ]);
+  return [
+    links.map(
+      ({ name, problem }) => problem && notice("warn", `Link ${name} is not copying everything`, prose(problem)),
+    ),
+    card("Links into this cluster", linkRows),
+  ];
+}
+
+/** @param {{links: Link[], partitions: Page<Partition>}} data */
+function render({ links, partitions }) {
   const partitionRows = table(partitions, "No topic is mirrored yet.", [
     ["Topic", ({ topic }) => topicLink(topic)],
     ["Partition", ({ partition }) => partition],
@@ -41,11 +51,5 @@ function render({ links, partitions }) {
     ["Lag at last contact", ({ lag }) => count(lag), "number"],
     ["Recovery point", ({ recoveryPointMs }) => duration(recoveryPointMs), "number"],
   ]);
-  return [
-    links.map(
-      ({ name, problem }) => problem && notice("warn", `Link ${name} is not copying everything`, prose(problem)),
-    ),
-    card("Links into this cluster", linkRows),
-    links.length > 0 && card("Partitions", partitionRows),
-  ];
+  return [linkCard(links), links.length > 0 && card("Partitions", partitionRows)];
 }

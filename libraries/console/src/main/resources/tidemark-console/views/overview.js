@@ -6,6 +6,7 @@ import { findingGroup } from "../lib/findings.js";
 import { UNKNOWN, bytes, count } from "../lib/format.js";
 import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
+import { linkCard } from "./mirrors.js";
 /** @import { Cluster, Site } from "../lib/cluster.js" */
 /** @import { FindingGroup } from "../lib/findings.js" */
 /** @import { Long } from "../lib/format.js" */
@@ -14,6 +15,7 @@ import { panel } from "../lib/panel.js";
 /** @type {View} */
 export const overview = () => [
   panel({ route: "cluster", everyMs: 1000 }, clusterStats),
+  panel({ route: "mirrors", everyMs: 3000 }, ({ links }) => links.length > 0 && linkCard(links)),
   panel({ route: "health", everyMs: 3000 }, health),
   panel({ route: "cluster", everyMs: 1000 }, (cluster) => [siteTable(cluster), brokerTable(cluster)]),
   panel({ route: "disks", everyMs: 10_000 }, diskTable),

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The record browser, a tab of the topic view.
+import { poll } from "../lib/api.js";
 import { card, empty, field, notice, pageLinks, select, tag, toolbar } from "../lib/components.js";
 import { h } from "../lib/dom.js";
 import { downloads } from "../lib/download.js";
@@ -63,6 +64,8 @@ function live(params) {
     let items = [];
     let shown = items;
     let skipped = 0n;
+    /** The newest items, which a pause has kept from being shown. */
+    let unseen = 0;
     /** @type {Set<string>} */
     const gaps = new Set();
     /** @type {unknown} */
@@ -77,17 +80,29 @@ function live(params) {
         added = step;
         params.cursor = step.cursor;
         items = [...step.items, ...(step.isNewTopic ? [] : items)].slice(0, LIVE_RECORDS_MAX);
-        skipped += BigInt(step.skipped);
+        unseen += step.items.length;
+        skipped += BigInt(step.skipped) + BigInt(Math.max(0, unseen - LIVE_RECORDS_MAX));
+        unseen = Math.min(unseen, LIVE_RECORDS_MAX);
         step.gaps.forEach((gap) => gaps.add(gap));
       }
       const isPaused = shown.length > 0 && slot.querySelector(".record[open]");
-      if (!isPaused) shown = items;
+      if (!isPaused) [shown, unseen] = [items, 0];
       const state = `${isPaused ? "Paused while a record is open" : "Live"} · ${plural(shown.length, "record")}`;
-      const sample = skipped > 0n ? ` · ${count(String(skipped))} offsets came too fast to be shown` : "";
+      const sample = skipped > 0n ? ` · ${plural(Number(skipped), "record")} skipped` : "";
       const list = shown.length ? recordList(shown) : empty("Waiting for new records.");
       // The card comes first, so that a new notice does not replace an open record.
       return [card("", pageLinks(state + sample, {}), list), omissions([...gaps], step.held)];
     };
+    /** @type {string | undefined} */
+    let retractions;
+    poll({ route: "retractions", params: { name: params.name }, everyMs: 3000 }, signal, (result) => {
+      const latest = result.failure ? retractions : JSON.stringify(result.data);
+      if (retractions !== undefined && latest !== retractions) {
+        [items, shown, unseen] = [[], [], 0];
+        gaps.add("The topic's retractions have changed, so the earlier records were cleared.");
+      }
+      retractions = latest;
+    });
     panel({ route: "tail", params, everyMs: 1000, rendersRepeats: true }, add)(slot, signal);
   };
 }

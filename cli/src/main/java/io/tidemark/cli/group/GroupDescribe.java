@@ -12,6 +12,8 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
 import io.tidemark.client.admin.GroupStarts;
+import io.tidemark.console.source.ClusterSource;
+import io.tidemark.console.view.GroupBlocker;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupMember;
 import java.util.ArrayList;
@@ -26,8 +28,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "describe",
-        description = "Show a group's members, committed offsets and lag. The lag in seconds is the age of the oldest"
-                + " unread record. For a share group, it also shows the records in flight.")
+        description =
+                "Show a group's members, committed offsets and lag, and what blocks it. The lag in seconds is the age of the oldest"
+                        + " unread record. For a share group, it also shows the records in flight.")
 final class GroupDescribe implements Callable<Integer> {
     private final Session session;
 
@@ -48,13 +51,15 @@ final class GroupDescribe implements Callable<Integer> {
     public Integer call() {
         try (GroupAdmin admin = session.clients().groups(cluster.clientConfig(Map.of()))) {
             DescribeGroupResponse group = admin.describeGroup(groupId);
+            // First, because an offline partition is a cause, and also makes the lag fail.
+            List<GroupBlocker> blockers = blockers();
             Map<TopicPartition, GroupLag> lags = admin.lag(group);
             ShareActivity shares = GroupText.isShare(group.getProtocol())
                     ? ShareActivity.read(admin, groupId, session.terminal())
                     : null;
             Map<TopicPartition, GroupLag> unstarted = shares == null ? withoutCommit(admin, group) : Map.of();
             if (output.isJson()) {
-                session.terminal().json(json(group, lags, unstarted, shares));
+                session.terminal().json(json(group, lags, unstarted, shares, blockers));
             } else {
                 printSummary(group);
                 (shares == null ? table(group, lags, unstarted) : shares.table(group, lags)).print(session.terminal());
@@ -65,6 +70,16 @@ final class GroupDescribe implements Callable<Integer> {
             }
         }
         return ExitCode.OK;
+    }
+
+    private List<GroupBlocker> blockers() {
+        try (ClusterSource source = new ClusterSource(cluster.clientConfig(Map.of()))) {
+            List<GroupBlocker> found = GroupBlocker.find(source, groupId);
+            if (!output.isJson()) {
+                found.forEach(each -> session.terminal().warn(Printable.inline(each.message() + " " + each.remedy())));
+            }
+            return found;
+        }
     }
 
     /** The lag from the log start of the assigned partitions that have no commit. Their reader may have begun later. */
@@ -128,7 +143,8 @@ final class GroupDescribe implements Callable<Integer> {
             DescribeGroupResponse group,
             Map<TopicPartition, GroupLag> lags,
             Map<TopicPartition, GroupLag> unstarted,
-            @Nullable ShareActivity shares) {
+            @Nullable ShareActivity shares,
+            List<GroupBlocker> blockers) {
         List<MemberJson> members = group.getMembersList().stream()
                 .map(member -> new MemberJson(
                         member.getMemberId(), member.getInstanceId(), member.getClientId(), member.getMemberEpoch()))
@@ -166,7 +182,8 @@ final class GroupDescribe implements Callable<Integer> {
                 group.getProtocol(),
                 GroupText.type(group.getProtocol()),
                 withoutCommit,
-                group.getHidesTopics());
+                group.getHidesTopics(),
+                blockers);
     }
 
     private record GroupJson(
@@ -179,7 +196,8 @@ final class GroupDescribe implements Callable<Integer> {
             String protocol,
             String type,
             List<UnstartedJson> partitionsWithoutCommit,
-            boolean hidesTopics) {}
+            boolean hidesTopics,
+            List<GroupBlocker> blockers) {}
 
     private record UnstartedJson(String topic, int partition, long start, long end, long lagMax, String reader) {}
 

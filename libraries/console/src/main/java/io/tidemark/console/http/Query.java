@@ -47,7 +47,7 @@ public final class Query {
     public long number(String name, long max) {
         long value;
         try {
-            value = has(name) ? Long.parseLong(text(name).strip()) : 0;
+            value = has(name) ? Long.parseLong(ungrouped(text(name).strip())) : 0;
         } catch (NumberFormatException e) {
             value = -1;
         }
@@ -55,6 +55,11 @@ public final class Query {
             throw invalid(name + " must be a whole number from 0 to " + max + ", not '" + text(name) + "'");
         }
         return value;
+    }
+
+    /** The console prints numbers with commas between thousands. */
+    private static String ungrouped(String number) {
+        return number.matches("\\d{1,3}(,\\d{3}){1,6}") ? number.replace(",", "") : number;
     }
 
     /** The constant that the parameter names, ignoring case. */

@@ -41,7 +41,7 @@ public final class RecordRoutes {
                 "search",
                 query -> read(query, RecordSearch::step),
                 "tail",
-                query -> read(query, RecordTail::step),
+                query -> read(query, (selection, same) -> RecordTail.step(selection, same, source)),
                 "record",
                 query -> read(query, WholeRecord::show),
                 "download",

@@ -23,16 +23,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what keeps a group from advancing. It reports the causes and their names; the page words them. */
+/** Finds what keeps a group from advancing. It reports the causes and their names. */
 final class Blockers {
     /** How long a member may leave records unread without a commit before it is reported. */
     static final long IDLE_MS = 60_000;
 
     /** For each cause, so that many busy producers cannot hide another one. */
     private static final int BLOCKERS_MAX = 5;
-
-    /** How many markers and aborted records may be taken to lie before a transaction whose age is unknown. */
-    private static final long SKIPPED_MAX = 1_000;
 
     private static final int PARTITIONS_MAX = 5;
     private static final int AWAY_EPOCH = -2;
@@ -61,6 +58,7 @@ final class Blockers {
      * @param commit null if the group has committed nothing
      * @param stable from the log start to the last stable offset; null if it is unknown, like the others
      * @param lag the unread records up to the high watermark; without a commit, all that are retained
+     * @param readable those of them below the last stable offset
      * @param lagMs the age of the oldest of them
      */
     record Standing(
@@ -69,6 +67,7 @@ final class Blockers {
             @Nullable OffsetRange stable,
             @Nullable Long highWatermark,
             @Nullable Long lag,
+            long readable,
             @Nullable Long lagMs) {
         /** Such a commit will skip the next records, or be reset. */
         boolean isBeyondEnd() {
@@ -104,7 +103,8 @@ final class Blockers {
             long offsets,
             boolean shared,
             @Nullable Long ageMs,
-            @Nullable Long timeoutMs) {}
+            @Nullable Long timeoutMs,
+            BlockerWording wording) {}
 
     private record Key(Cause cause, String name) {}
 
@@ -150,10 +150,12 @@ final class Blockers {
                         .add(transaction)));
         for (Standing standing : standings) {
             checkReplicas(standing.partition);
-            List<TransactionInfo> open = writers.getOrDefault(standing.partition, List.of());
-            checkTransactions(standing, open);
-            checkCommit(standing, open);
-            checkFirstCommit(standing, open);
+            checkCommit(standing);
+            if (isStuck(standing)) {
+                blame(standing);
+            } else {
+                checkTransactions(standing, writers.getOrDefault(standing.partition, List.of()));
+            }
         }
         if (group.getHasPendingOffsets()) {
             Predicate<TransactionInfo> sent =
@@ -204,7 +206,7 @@ final class Blockers {
         }
     }
 
-    private void checkCommit(Standing standing, List<TransactionInfo> writers) {
+    private void checkCommit(Standing standing) {
         if (standing.commit == null || standing.stable == null || standing.highWatermark == null) {
             return;
         }
@@ -218,49 +220,44 @@ final class Blockers {
             return;
         }
         GroupMember owner = owners.get(standing.partition);
-        long sinceCommitMs = nowMs - standing.commit.getCommitTimestampMs();
         if (group.getMembersCount() == 0) {
             of(Cause.NO_MEMBERS).at(standing.partition, committed, standing.lag);
         } else if (owner == null && !owners.isEmpty() && group.getState() == GroupState.GROUP_STATE_STABLE) {
             of(Cause.UNASSIGNED).at(standing.partition, committed, standing.lag);
-        } else if (owner != null
-                && owner.getMemberEpoch() != AWAY_EPOCH
-                && !InFlight.isShare(group)
-                && standing.lagMs != null
-                && Math.min(standing.lagMs, sinceCommitMs) >= IDLE_MS
-                && !mayWaitOnlyFor(writers, standing)) {
-            Draft idle = of(Cause.NO_COMMITS, owner).at(standing.partition, committed, standing.lag);
-            idle.ageMs = idle.ageMs == null ? sinceCommitMs : Math.min(idle.ageMs, sinceCommitMs);
-        }
-    }
-
-    /** Nothing says when the member got the partition, so the age of the records decides. An unknown age excuses nobody. */
-    private void checkFirstCommit(Standing standing, List<TransactionInfo> writers) {
-        GroupMember owner = owners.get(standing.partition);
-        if (standing.commit == null
-                && standing.stable != null
-                && standing.lag != null
-                && standing.lag > 0
-                && owner != null
-                && owner.getMemberEpoch() != AWAY_EPOCH
-                && (standing.lagMs == null || standing.lagMs >= IDLE_MS)
-                && !mayWaitOnlyFor(writers, standing)) {
-            of(Cause.NO_FIRST_COMMIT, owner).at(standing.partition, standing.stable.start(), standing.lag);
         }
     }
 
     /**
-     * Whether the oldest unread record may be one that a transaction holds back, which is not the member's fault. Markers and
-     * aborted records can precede it, so an offset before the last stable one is not enough: the record must also be older.
+     * Whether the partition's member leaves records unread that no transaction holds back. Without a commit, nothing says when it got
+     * the partition, so the age of the records decides, and an unknown age excuses nobody.
      */
-    private boolean mayWaitOnlyFor(List<TransactionInfo> writers, Standing standing) {
-        long held = Objects.requireNonNullElse(standing.held(), 0L);
-        long oldestMs = nowMs - Objects.requireNonNullElse(standing.lagMs, 0L);
-        long before = Objects.requireNonNullElse(standing.lag, 0L) - held;
-        return held > 0
-                && (writers.isEmpty()
-                        ? before <= SKIPPED_MAX
-                        : before <= 0 || writers.get(0).getStartTimeMs() - oldestMs < IDLE_MS);
+    private boolean isStuck(Standing standing) {
+        GroupMember owner = owners.get(standing.partition);
+        boolean hasWork = Objects.requireNonNullElse(standing.lag, 0L) > 0
+                && (standing.readable > 0 || Objects.equals(standing.held(), 0L));
+        if (!hasWork || owner == null || owner.getMemberEpoch() == AWAY_EPOCH || InFlight.isShare(group)) {
+            return false;
+        }
+        return standing.commit == null
+                ? standing.lagMs == null || standing.lagMs >= IDLE_MS
+                : standing.lagMs != null
+                        && Math.min(standing.lagMs, nowMs - standing.commit.getCommitTimestampMs()) >= IDLE_MS;
+    }
+
+    private void blame(Standing standing) {
+        GroupMember owner = Objects.requireNonNull(owners.get(standing.partition));
+        long lag = Objects.requireNonNull(standing.lag);
+        if (standing.commit == null) {
+            of(Cause.NO_FIRST_COMMIT, owner)
+                    .at(
+                            standing.partition,
+                            Objects.requireNonNull(standing.stable).start(),
+                            lag);
+        } else {
+            long sinceCommitMs = nowMs - standing.commit.getCommitTimestampMs();
+            Draft idle = of(Cause.NO_COMMITS, owner).at(standing.partition, standing.commit.getOffset(), lag);
+            idle.ageMs = idle.ageMs == null ? sinceCommitMs : Math.min(idle.ageMs, sinceCommitMs);
+        }
     }
 
     private void checkMembers() {
@@ -309,6 +306,7 @@ final class Blockers {
                 draft.offsets,
                 draft.shared,
                 draft.ageMs,
-                draft.timeoutMs);
+                draft.timeoutMs,
+                BlockerWording.of(key.cause, !key.name.isEmpty(), draft.shared));
     }
 }

@@ -38,6 +38,9 @@ final class GroupViews {
 
     private static final int MEMBERS_MAX = 200;
 
+    /** Each age costs a read of one batch. */
+    private static final int SUSPECTS_MAX = 500;
+
     /** A selection by topic or an order by lag describes every group, up to these limits. */
     private static final int EXAMINED_MAX = 1_000;
 
@@ -148,7 +151,12 @@ final class GroupViews {
         }
         List<Group> rows = new ArrayList<>(rows(groups, described, topic));
         if (sort == Sort.LAG) {
-            rows.sort(Comparator.comparing(Group::lag, Comparator.nullsLast(Comparator.reverseOrder())));
+            // The lag of a group with partitions is unknown if one is offline, which is worse than any number.
+            rows.sort(Comparator.comparing(
+                    row -> row.lag != null
+                            ? row.lag
+                            : Objects.requireNonNullElse(row.partitions, 0) > 0 ? Long.MAX_VALUE : -1L,
+                    Comparator.<Long>reverseOrder()));
         }
         return Listing.of(Page.of(rows, query, GROUPS_PER_PAGE), ids.size() - examined);
     }
@@ -201,13 +209,7 @@ final class GroupViews {
         Ends ends = ends(List.of(group));
         Page<TopicPartition> page =
                 Page.of(partitionsOf(group).distinct().sorted().toList(), query);
-        Map<TopicPartition, GroupLag> lags = lags(
-                groups,
-                positions(group)
-                        .filter(offset -> page.items().contains(partitionOf(offset))
-                                && ends.written.containsKey(partitionOf(offset)))
-                        .toList());
-        Map<TopicPartition, Standing> standings = standings(group, ends, lags);
+        Map<TopicPartition, Standing> standings = standings(group, ends, ages(groups, group, ends, page.items()));
         InFlight inFlight = InFlight.read(groups, id, List.of(group));
         return new Detail(
                 row(id, group, standings.values(), inFlight.of(id, group, any -> true)),
@@ -230,6 +232,36 @@ final class GroupViews {
                             standing.held());
                 }),
                 blockers(id, group, List.copyOf(standings.values())));
+    }
+
+    /** The causes on a group's page. */
+    List<Blockers.Blocker> blockers(String id) {
+        try (GroupAdmin groups = source.newGroupAdmin()) {
+            DescribeGroupResponse group = groups.describeGroup(id);
+            Ends ends = ends(List.of(group));
+            return blockers(
+                    id,
+                    group,
+                    List.copyOf(standings(group, ends, ages(groups, group, ends, List.of()))
+                            .values()));
+        }
+    }
+
+    /** Reads the partitions that are shown, and those with a lag and no recent commit, on whichever page they are. */
+    private static Map<TopicPartition, GroupLag> ages(
+            GroupAdmin groups, DescribeGroupResponse group, Ends ends, List<TopicPartition> shown) {
+        long idleSinceMs = System.currentTimeMillis() - Blockers.IDLE_MS;
+        Stream<CommittedOffset> suspects = positions(group)
+                .filter(offset -> group.getMembersCount() > 0
+                        && offset.getCommitTimestampMs() <= idleSinceMs
+                        && Objects.requireNonNullElse(lag(offset, ends), 0L) > 0)
+                .limit(SUSPECTS_MAX);
+        List<CommittedOffset> wanted = Stream.concat(
+                        positions(group).filter(offset -> shown.contains(partitionOf(offset))), suspects)
+                .filter(offset -> ends.written.containsKey(partitionOf(offset)))
+                .distinct()
+                .toList();
+        return wanted.isEmpty() ? Map.of() : lags(groups, wanted);
     }
 
     private List<Blockers.Blocker> blockers(String id, DescribeGroupResponse group, List<Standing> standings) {
@@ -256,10 +288,20 @@ final class GroupViews {
         Map<TopicPartition, OffsetRange> stable = source.offsets(partitions.stream());
         stable.forEach((partition, later) ->
                 written.computeIfPresent(partition, (same, earlier) -> later.end() > earlier.end() ? later : earlier));
-        return new Ends(
-                written,
-                stable,
-                source.lagCounts(groups.stream().flatMap(GroupViews::positions).toList()));
+        List<CommittedOffset> positions = new ArrayList<>();
+        groups.stream().flatMap(GroupViews::positions).forEach(position -> {
+            positions.add(position);
+            OffsetRange readable = stable.get(partitionOf(position));
+            if (readable != null && !readable.equals(written.get(partitionOf(position)))) {
+                positions.add(heldFrom(position, readable));
+            }
+        });
+        return new Ends(written, stable, source.lagCounts(positions));
+    }
+
+    /** The position from which open transactions hold records back. */
+    private static CommittedOffset heldFrom(CommittedOffset position, OffsetRange stable) {
+        return position.toBuilder().setOffset(stable.end()).clearShare().build();
     }
 
     /** A member can be held back before its first commit, so assigned partitions count too. */
@@ -289,6 +331,7 @@ final class GroupViews {
             GroupLag read = lags.get(partition);
             CommittedOffset position = positions.get(partition);
             Long lag = position == null ? null : lag(position, ends);
+            Long held = position == null || stable == null ? null : lag(heldFrom(position, stable), ends);
             standings.put(
                     partition,
                     new Standing(
@@ -297,6 +340,7 @@ final class GroupViews {
                             stable,
                             written == null ? null : written.end(),
                             lag,
+                            lag == null || held == null ? 0 : Math.max(0, lag - held),
                             read == null || read.lagMs().isEmpty()
                                     ? null
                                     : read.lagMs().getAsLong()));

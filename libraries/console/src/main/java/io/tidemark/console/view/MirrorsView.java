@@ -5,6 +5,7 @@ import io.tidemark.console.http.Query;
 import io.tidemark.diagnostics.MirrorProgress;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,11 +44,18 @@ record MirrorsView(List<Link> links, Page<Partition> partitions) {
         return new Link(
                 link.getSpec().getName(),
                 link.getSpec().getSource(),
-                Values.label(link.getPhase(), "MIRROR_PHASE_", "unknown"),
+                phase(link, progress),
                 progress.mirror().getTopicsCount(),
                 Values.known(progress.lagRecords()),
                 Values.known(progress.recoveryPointMs()),
                 progress.problem().orElse(null));
+    }
+
+    private static String phase(MirrorLink link, MirrorProgress progress) {
+        if (link.getPhase() == MirrorPhase.MIRROR_PHASE_MIRRORING && !progress.isHealthy()) {
+            return link.getPaused() ? "paused" : "impaired";
+        }
+        return Values.label(link.getPhase(), "MIRROR_PHASE_", "unknown");
     }
 
     private static Stream<Partition> partitionsOf(MirrorDescription mirror) {

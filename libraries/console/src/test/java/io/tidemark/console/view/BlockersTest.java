@@ -50,7 +50,7 @@ class BlockersTest {
     void aTransactionIsNamedIfItCanBeAndDoesNotHoldAGroupThatHasReadPastIt() {
         assertThat(find(at(7, 7, 58, 0), PAYMENTS)).containsExactly("TRANSACTION payments 51");
         assertThat(find(at(7, 7, 58, 0))).containsExactly("TRANSACTION  51");
-        assertThat(find(new Standing(PARTITION, null, new OffsetRange(0, 0), 3L, null, null), PAYMENTS))
+        assertThat(find(new Standing(PARTITION, null, new OffsetRange(0, 0), 3L, null, 0, null), PAYMENTS))
                 .containsExactly("TRANSACTION payments 3");
         assertThat(find(at(20, 7, 58, 0), PAYMENTS)).isEmpty();
 
@@ -79,16 +79,15 @@ class BlockersTest {
         TransactionInfo young = PAYMENTS.toBuilder().setStartTimeMs(NOW_MS).build();
 
         assertThat(find(at(7, 7, 58, ageMs), young)).containsExactly("TRANSACTION payments 51");
-        assertThat(find(at(6, 7, 58, ageMs), old)).containsExactly("TRANSACTION payments 51");
-        assertThat(find(at(6, 7, 58, ageMs))).containsExactly("TRANSACTION  51");
-        assertThat(find(at(6, 7, 58, ageMs), young)).containsExactly("TRANSACTION payments 51", "NO_COMMITS m1 52");
+        assertThat(find(at(6, 7, 58, ageMs, 0), old)).as("behind a marker").containsExactly("TRANSACTION payments 51");
+        assertThat(find(at(6, 7, 58, ageMs, 0))).containsExactly("TRANSACTION  51");
+        assertThat(find(at(6, 7, 58, ageMs), old)).as("behind a record").containsExactly("NO_COMMITS m1 52");
         assertThat(find(at(20, 7, 58, ageMs), old)).containsExactly("NO_COMMITS m1 38");
     }
 
     @Test
     void aTransactionWithoutANameDoesNotExcuseAMemberThatIsFarBehindIt() {
-        assertThat(find(at(5, 90_000, 90_003, Blockers.IDLE_MS)))
-                .containsExactly("TRANSACTION  3", "NO_COMMITS m1 89998");
+        assertThat(find(at(5, 90_000, 90_003, Blockers.IDLE_MS))).containsExactly("NO_COMMITS m1 89998");
     }
 
     @Test
@@ -99,9 +98,11 @@ class BlockersTest {
                 .setStartTimeMs(NOW_MS - 100 + i)
                 .build());
 
+        member.setMemberEpoch(-2);
+
         assertThat(find(at(5, 50, 80, 5 * Blockers.IDLE_MS), open))
                 .startsWith("TRANSACTION t0 30 shared")
-                .endsWith("NO_COMMITS m1 75");
+                .endsWith("AWAY m1 0");
     }
 
     @Test
@@ -122,12 +123,12 @@ class BlockersTest {
     void aMemberThatHasNeverCommittedIsNamedOnceRecordsHaveWaitedForIt() {
         OffsetRange log = new OffsetRange(2, 7);
 
-        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, Blockers.IDLE_MS)))
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, 5, Blockers.IDLE_MS)))
                 .containsExactly("NO_FIRST_COMMIT m1 5");
-        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, null))).containsExactly("NO_FIRST_COMMIT m1 5");
-        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, 1L))).isEmpty();
-        assertThat(find(new Standing(PARTITION, null, log, 7L, 0L, null))).isEmpty();
-        assertThat(find(new Standing(PARTITION, null, new OffsetRange(2, 2), 7L, 5L, Blockers.IDLE_MS), PAYMENTS))
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, 5, null))).containsExactly("NO_FIRST_COMMIT m1 5");
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, 5, 1L))).isEmpty();
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 0L, 0, null))).isEmpty();
+        assertThat(find(new Standing(PARTITION, null, new OffsetRange(2, 2), 7L, 5L, 0, Blockers.IDLE_MS), PAYMENTS))
                 .containsExactly("TRANSACTION payments 5");
     }
 
@@ -148,11 +149,39 @@ class BlockersTest {
         topic.getPartitionsBuilder(0).addReplicas(2).setMinIsr(2);
         assertThat(find(at(7, 7, 7, 0))).containsExactly("UNDER_MIN_ISR  0");
         topic.getPartitionsBuilder(0).setLeader(-1);
-        assertThat(find(new Standing(PARTITION, null, null, null, null, null))).containsExactly("OFFLINE  0");
+        assertThat(find(new Standing(PARTITION, null, null, null, null, 0, null)))
+                .containsExactly("OFFLINE  0");
+    }
+
+    @Test
+    void everyCauseHasPlainTextInWhichNamesStayText() {
+        for (Blockers.Cause cause : Blockers.Cause.values()) {
+            GroupBlocker text = GroupBlocker.of(new Blockers.Blocker(
+                    cause,
+                    "$1<age>",
+                    "",
+                    List.of(new Blockers.Place("orders", 57, 3L)),
+                    2,
+                    1,
+                    false,
+                    61_000L,
+                    90_000L,
+                    BlockerWording.of(cause, true, false)));
+
+            assertThat(text.message() + text.remedy()).doesNotContain("{");
+            if (cause == Blockers.Cause.NO_COMMITS) {
+                assertThat(text.message())
+                        .isEqualTo("Member $1<age> has not committed for 61 s in orders-57 at 3 and 1 more.");
+            }
+        }
     }
 
     /** In a log that starts at offset 2. */
     private static Standing at(long committed, long stable, long highWatermark, long ageMs) {
+        return at(committed, stable, highWatermark, ageMs, Math.max(0, stable - committed));
+    }
+
+    private static Standing at(long committed, long stable, long highWatermark, long ageMs, long readable) {
         CommittedOffset commit = CommittedOffset.newBuilder()
                 .setOffset(committed)
                 .setCommitTimestampMs(NOW_MS - ageMs)
@@ -163,6 +192,7 @@ class BlockersTest {
                 new OffsetRange(2, stable),
                 highWatermark,
                 Math.max(0, highWatermark - committed),
+                readable,
                 ageMs);
     }
 

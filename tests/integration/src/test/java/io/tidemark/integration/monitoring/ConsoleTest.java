@@ -458,7 +458,7 @@ class ConsoleTest {
                     "search?name=orders",
                     "record?name=orders&partition=0&offset=0",
                     "download?name=orders&partition=0&offset=0",
-                    "tail?name=orders&cursor=other_0_",
+                    "tail?name=orders&cursor=other_0t0_",
                     "configs?name=orders",
                     "topic?name=salaries",
                     "group?name=billing",
