@@ -19,13 +19,12 @@ final class FetchLane {
     private static final long LINGER_MS = 10;
 
     /** Bounds the age of the recovery point and of the log start on an idle partition. */
-    private static final int POLL_MS = 200;
+    static final int POLL_MS = 200;
 
-    /** Below the time after which a source counts as silent. */
-    private static final int POLL_MAX_MS = 1_500;
-
-    /** Polls become longer rather than have the source look at more idle partitions than this. */
+    /** A lane with more partitions than this rate covers in {@link #POLL_MS} keeps to it, because clients share the source's queues. */
     private static final int POLLED_PER_MS = 10;
+
+    private static final int POLL_MAX_MS = 5_000;
 
     private static final long QUICK_MS = 1_000;
     private static final long SLOW_MS = 3_000;
@@ -36,6 +35,7 @@ final class FetchLane {
     private int polls;
     private int bulkFetches;
     private long polledMs = Long.MIN_VALUE;
+    private long rateDueMs = Long.MIN_VALUE;
     private int windowBytes;
 
     FetchLane(CopyLimits limits) {
@@ -74,7 +74,9 @@ final class FetchLane {
 
     /** The partitions of the next fetch, either all behind or all caught up; empty if none is due. */
     List<PartitionCopier> next(long nowMs) {
-        boolean mayPoll = polls * PARTITIONS_MAX < partitions && (nowMs >= polledMs + LINGER_MS || nowMs == polledMs);
+        boolean mayPoll = polls * PARTITIONS_MAX < partitions
+                && (nowMs >= polledMs + LINGER_MS || nowMs == polledMs)
+                && nowMs >= rateDueMs;
         for (PartitionCopier first : ready) {
             if (first.isBehind() ? bulkFetches < BULK_FETCHES : mayPoll) {
                 return first.isAlone() ? List.of(first) : alike(first.isBehind());
@@ -96,6 +98,9 @@ final class FetchLane {
         if (fetch.maxWaitMs() > 0) {
             polls++;
             polledMs = nowMs;
+            if (pollMs() > POLL_MS) {
+                rateDueMs = Math.max(rateDueMs, nowMs - POLL_MS) + copiers.size() / POLLED_PER_MS;
+            }
         } else {
             bulkFetches++;
         }

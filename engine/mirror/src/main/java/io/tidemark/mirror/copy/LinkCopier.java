@@ -138,17 +138,13 @@ final class LinkCopier {
         if (buffer == null) {
             return Attempt.NO_MEMORY;
         }
-        Flight flight = new Flight(leader, clock.monotonicMs(), clock.wallMs(), buffer);
+        int waitMs = due.get(0).isBehind() ? 0 : lane.pollMs();
+        Flight flight = new Flight(
+                leader, clock.monotonicMs(), clock.wallMs(), buffer, Math.max(0, waitMs - FetchLane.POLL_MS));
         List<SourceFetch.Position> positions = new ArrayList<>();
         due.forEach(copier -> positions.add(copier.startFetch(flight)));
         int partitionBytes = Math.max(1, maxBytes / Math.min(due.size(), FetchLane.BULK_FETCHES));
-        SourceFetch fetch = new SourceFetch(
-                leader,
-                positions,
-                maxBytes,
-                partitionBytes,
-                neededBytes,
-                due.get(0).isBehind() ? 0 : lane.pollMs());
+        SourceFetch fetch = new SourceFetch(leader, positions, maxBytes, partitionBytes, neededBytes, waitMs);
         reservedBytes += neededBytes;
         throttle.onRead(expectedBytes(fetch), clock.monotonicMs());
         lane.onSent(fetch, due, nowMs);
@@ -168,7 +164,7 @@ final class LinkCopier {
         fetchedBytes += bytes;
         reservedBytes -= fetch.reservedBytes();
         throttle.onRead(bytes - expectedBytes(fetch), clock.monotonicMs());
-        lane.onResponse(fetch, bytes, clock.monotonicMs() - flight.sentMs());
+        lane.onResponse(fetch, bytes, flight.silentMs(clock.monotonicMs()));
         flight.buffer().resize(bytes);
         for (int i = 0; i < asked.size(); i++) {
             PartitionCopier copier = asked.get(i);

@@ -434,9 +434,9 @@ final class PartitionCopier {
             // The wait for a turn to fetch is no silence, or a busy broker would save all its checkpoints again and
             // again.
             boolean isHealthy = source.state() == CopyState.COPYING && queue.hasRoom();
-            long sinceMs = isHealthy ? (flight == null ? nowMs : flight.sentMs()) : respondedMs;
+            long silentMs = isHealthy ? (flight == null ? 0 : flight.silentMs(nowMs)) : nowMs - respondedMs;
             long completeMs = earlier.limit(recoveryPoint.completeUntilMs());
-            checkpoint.offerProgress(completeMs, queue.committedOffset(), sourceEndOffset, nowMs - sinceMs, nowMs);
+            checkpoint.offerProgress(completeMs, queue.committedOffset(), sourceEndOffset, silentMs, nowMs);
         }
         checkpoint.offerCutFrom(cut.fromOffset(), nowMs);
     }

@@ -49,6 +49,17 @@ class CopyLoopTest {
     }
 
     @Test
+    void thousandsOfIdlePartitionsArePolledAtALimitedRate() {
+        CopyRig wide = new CopyRig(8_000);
+
+        wide.run(100);
+        assertThat(wide.polledPartitions).isBetween(1L, 3_500L);
+
+        wide.run(1_900);
+        assertThat(wide.polledPartitions).isBetween(8_000L, 22_500L);
+    }
+
+    @Test
     void lostAndLateImportsNeitherSkipNorRepeatABatch() {
         rig.importLoss = 0.3;
         rig.sources.forEach(log -> log.append(100, 300));

@@ -53,6 +53,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     double importLoss;
     long cutMs = -1;
     int mostImportsInFlight;
+    long polledPartitions;
 
     private final Random random = new Random(1);
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
@@ -143,6 +144,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
 
     @Override
     public void fetch(SourceFetch fetch, Consumer<List<SourceRead>> done) {
+        polledPartitions += fetch.maxWaitMs() > 0 ? fetch.positions().size() : 0;
         boolean idle = fetch.positions().stream()
                 .allMatch(position -> position.offset()
                         == sources.get(position.partition().partition()).stableOffset());
