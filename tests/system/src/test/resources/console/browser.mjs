@@ -276,8 +276,39 @@ async function records() {
   await aTailShowsNewRecords();
 }
 
+async function standby() {
+  await page.goto(CONSOLE_LINK);
+  await appears('[data-route="mirrors"] .badge.good');
+  await see("The cluster is healthy");
+  await tablesFit();
+  await check("standby");
+  console.log("kill 1");
+  await see("Link dr is not copying everything");
+  await see("impaired");
+  assert(await page.getByText("The cluster is healthy").isHidden());
+  await check("standby-without-source");
+}
+
+async function sites() {
+  const site = (name, state) => page.locator("tr", { hasText: name }).first().getByText(state, { exact: true }).waitFor();
+  await page.goto(CONSOLE_LINK);
+  await see("primary");
+  await site("west", "in sync");
+  await tablesFit();
+  await check("sites");
+  console.log("kill 1");
+  console.log("kill 3");
+  await site("east", "down");
+  await see("under-replicated");
+  assert(await page.getByText("The cluster is healthy").isHidden());
+  await check("site-down");
+  await follow("Replica map");
+  await appears('[data-broker="2"] .leader');
+  await check("site-down-map");
+}
+
 try {
-  await { failures, large, records }[process.argv[2]]();
+  await { failures, large, records, standby, sites }[process.argv[2]]();
 } catch (error) {
   console.log(faults, (await page.locator("main").innerText()).slice(0, 2000));
   throw error;

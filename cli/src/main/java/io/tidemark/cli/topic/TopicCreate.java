@@ -81,7 +81,9 @@ final class TopicCreate implements Callable<Integer> {
                 if (!ifNotExists || refused.code() != ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS) {
                     throw refused;
                 }
-                printExisting(TopicText.requireFound(admin.describeTopics(List.of(name))));
+                print(
+                        TopicText.requireFound(admin.describeTopics(List.of(name))),
+                        "Topic " + name + " already exists, and was not changed");
                 return ExitCode.OK;
             }
             ConfigWarnings.print(admin, name, configs.keySet(), session.terminal());
@@ -98,10 +100,6 @@ final class TopicCreate implements Callable<Integer> {
             throw CommandException.usage(option + " must be at least 1, not " + given);
         }
         return given;
-    }
-
-    private void printExisting(TopicDescription topic) {
-        print(topic, "Topic " + name + " already exists, and was not changed");
     }
 
     private static int replicas(TopicDescription topic) {
