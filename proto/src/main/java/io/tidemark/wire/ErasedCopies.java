@@ -6,6 +6,7 @@ import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.Retraction;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -75,5 +76,18 @@ public final class ErasedCopies {
                 .mapToLong(ErasedCopy::getErasedUntilMs)
                 .min()
                 .orElse(0);
+    }
+
+    /** Completes the reason of a copy that an erasure must search. */
+    public static String repeat(Retraction erasure) {
+        return "run its 'tidemark topic erase' again with --repeat " + RetractedSpans.idOf(erasure);
+    }
+
+    /** The report that lifts a copy's rate limit. */
+    public static BackupStatus hurry(ByteString topicId, String name) {
+        return BackupStatus.newBuilder()
+                .setTopicId(topicId)
+                .addCopies(ErasedCopy.newBuilder().setName(name).setHurried(true))
+                .build();
     }
 }

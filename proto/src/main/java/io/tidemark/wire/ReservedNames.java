@@ -31,6 +31,11 @@ public final class ReservedNames {
         return DiscardedTopics.contain(name, topicId, status);
     }
 
+    /** The name that a topic had before a restore, a failback or a resync replaced it; otherwise its own. */
+    public static String formerName(String name) {
+        return name.replaceFirst("\\.(replaced-[A-Za-z0-9-]+|diverged\\.\\d+)$", "");
+    }
+
     /** Whether brokers keep the name for a topic of their own. Any other topic is ordinary, however its name begins. */
     public static boolean isInternalTopic(String name) {
         return name.equals(OFFSETS_TOPIC) || name.equals(TRANSACTION_TOPIC);

@@ -98,7 +98,13 @@ public final class RetractedSpans {
 
     /** The row without the offsets from each partition's end on. If that changes it, it is the next version, and may have no span. */
     public static Retraction below(Retraction row, IntToLongFunction endOffsets) {
-        Retraction cut = RetractionParts.below(row, endOffsets);
+        Retraction.Builder below = RetractionParts.below(row, endOffsets).toBuilder();
+        if (row.hasSearch()) {
+            below.getSearchBuilder().getPartitionsBuilderList().stream()
+                    .filter(each -> endOffsets.applyAsLong(each.getPartition()) < each.getCompactedEndOffset())
+                    .forEach(each -> each.setLacksReplacements(true));
+        }
+        Retraction cut = below.build();
         return row.getReinstated() || cut.equals(row)
                 ? row
                 : cut.toBuilder().setVersion(row.getVersion() + 1).build();

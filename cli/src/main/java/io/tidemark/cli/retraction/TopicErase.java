@@ -50,6 +50,13 @@ public final class TopicErase implements Callable<Integer> {
             description = "Why, for the listing and the audit log, which keep it. Required with --yes.")
     private String reason = "";
 
+    @Option(
+            names = "--repeat",
+            paramLabel = "ID",
+            description =
+                    "Search another copy for this erasure. Give the same topics and selection, which no cluster keeps.")
+    private @Nullable String repeated;
+
     @ArgGroup(exclusive = false)
     private @Nullable RepositoryOptions backup;
 
@@ -87,7 +94,8 @@ public final class TopicErase implements Callable<Integer> {
             Repository repository =
                     backup == null || store == null ? null : Repository.open(store, backup.passphrase());
             return run(
-                    selection, new ErasurePlan(target, options.scope(selection, target.topics()), reason, repository));
+                    selection,
+                    new ErasurePlan(target, options.scope(selection, target.topics()), reason, repository, repeated));
         }
     }
 

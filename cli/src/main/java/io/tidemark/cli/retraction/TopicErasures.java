@@ -9,15 +9,16 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.repair.ErasurePlan;
 import io.tidemark.repair.ErasureProof;
 import io.tidemark.text.Durations;
 import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
-import io.tidemark.wire.ErasedCopies;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -46,7 +47,8 @@ public final class TopicErasures implements Callable<Integer> {
 
     @Option(
             names = "--wait",
-            description = "First wait for the replicas, the tier and standbys. A backup needs a prune.")
+            description =
+                    "First lift the rate limit of the replicas and standbys, and wait for them and the tier. A backup needs a prune.")
     private boolean waits;
 
     @Option(names = "--timeout", paramLabel = "DURATION", description = "How long to wait. Default: 1h.")
@@ -88,6 +90,9 @@ public final class TopicErasures implements Callable<Integer> {
                 // Fails for a mistyped name, which must not pass as clean.
                 var unused = admin.describeTopics(List.of(topic));
             }
+            if (waits && isAdvancing(all)) {
+                hurry(admin, new ErasureProof(admin, retractions).hurries(topic));
+            }
             while (waits && isAdvancing(all) && MonotonicClock.nowMs() < deadlineMs) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
                 all = new ErasureProof(admin, retractions).erasures(topic);
@@ -116,12 +121,16 @@ public final class TopicErasures implements Callable<Integer> {
         }
     }
 
+    private void hurry(Admin admin, List<BackupStatus> reports) {
+        try {
+            ErasurePlan.record(admin, reports);
+        } catch (TidemarkException refused) {
+            session.terminal().warn("The copies keep their rate limit: " + refused.getMessage());
+        }
+    }
+
     private static boolean isAdvancing(List<ErasureProof.Erasure> all) {
-        return all.stream()
-                .flatMap(erasure -> erasure.copies().stream())
-                .filter(copy -> copy.state().equals("pending"))
-                .anyMatch(copy ->
-                        copy.name().equals(ErasedCopies.REPLICAS) || copy.name().startsWith(ErasedCopies.STANDBY));
+        return all.stream().flatMap(erasure -> erasure.copies().stream()).anyMatch(ErasureProof.Copy::isAdvancing);
     }
 
     private void print(boolean isClean, List<ErasureProof.Erasure> all) {

@@ -113,7 +113,7 @@ class ErasedPlacesTest {
         site.run(0, "backup run --topic expired" + repo);
         site.run(0, "topic trim expired --partition 0 --before 1 --yes");
 
-        assertThat(site.run(1, "topic erase expired --key ann" + YES)).contains("found no records");
+        assertThat(site.run(3, "topic erase expired --key ann")).contains("found no records");
         assertThat(site.run(0, "topic erase expired --key ann" + repo)).contains("has 1 record to erase");
         assertThat(new MarkerSearch("v-only-in-backup").filesUnder(directory)).isNotEmpty();
         site.run(0, "topic erase expired --key ann" + YES + repo);
@@ -204,6 +204,9 @@ class ErasedPlacesTest {
         assertThat(site.run(1, "topic reinstate " + id)).contains("cannot be undone");
         assertThat(values("cards")).containsOnly("v-good");
         site.run(1, "topic erasures crads");
+        site.run(0, "topic create complete --partitions 1");
+        write("complete", "ann", "v-kept");
+        assertThat(site.run(1, "topic erase complete --key anne" + YES)).contains("nothing was changed");
     }
 
     private static void letter(String topic, String key, String value, int offset) {
@@ -257,23 +260,10 @@ class ErasedPlacesTest {
             site.run(0, "topic erase users --key ann" + YES);
             site.run(0, "topic erasures users --wait --timeout 1m");
 
-            assertThat(standby.run(0, "consume users"))
-                    .contains("v-bob-older", "v-bob-latest")
-                    .doesNotContain("v-ann");
+            assertThat(standby.run(0, "consume users")).contains("v-bob-latest").doesNotContain("v-ann");
             assertThat(new MarkerSearch("v-ann").filesUnder(standby.cluster.dataDirectory(1)))
                     .isEmpty();
         }
-    }
-
-    @Test
-    void aRepositoryThatIsNotSearchedIsPointedOut() {
-        site.run(0, "topic create twice --partitions 1");
-        write("twice", "ann", "v-twice");
-        String erase = "topic erase twice --key ann --repo " + directory.resolve("one");
-        site.run(0, "backup run --topic twice --repo " + directory.resolve("one"));
-        assertThat(site.run(0, erase)).doesNotContain("another repository");
-        site.run(0, "backup run --topic twice --repo " + directory.resolve("two"));
-        assertThat(site.run(0, erase)).contains("another repository");
     }
 
     @Test

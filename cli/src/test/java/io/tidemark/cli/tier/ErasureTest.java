@@ -153,8 +153,6 @@ class ErasureTest {
                             site.run(0, "consume " + topic) + site.run(0, "consume " + topic + " --retracted " + id))
                     .doesNotContain(CUSTOMER));
             assertThat(site.run(3, "topic erasures")).containsPattern("broker-3 +pending +it is down");
-            Site.eventually(() -> assertThat(site.run(3, "topic erase table --key " + CUSTOMER + repo))
-                    .contains("compacted topic table is out of sync"));
             site.cluster.start(3);
             assertThat(site.run(0, "topic erasures --wait --timeout 2m"))
                     .contains("replicas", "tier", "standby-", "backup-")

@@ -31,6 +31,7 @@ final class BackupSelector implements Prune.Selector {
     private final DeadLetterSearch letters;
     private final Map<Integer, Selection> byTimeline = new HashMap<>();
     private final Set<Integer> letterTimelines = new HashSet<>();
+    private String erasureId = "";
 
     /**
      * @param lineage the ids of the topics whose records the chosen ones have
@@ -50,6 +51,17 @@ final class BackupSelector implements Prune.Selector {
         this.lineage = lineage;
         this.partitions = partitions;
         this.names = scope.partitions().stream().map(TransferPartition::topic).collect(Collectors.toSet());
+    }
+
+    /** Has the repository remember that it was searched for an erasure. */
+    BackupSelector of(String id) {
+        erasureId = id;
+        return this;
+    }
+
+    @Override
+    public String erasureId() {
+        return erasureId;
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Finds the dead letters of erased records, by the headers that name their origin. A letter can outlast its record, so its own key and headers count too. */
 final class DeadLetterSearch {
@@ -41,7 +42,7 @@ final class DeadLetterSearch {
         }
     }
 
-    ListedRecords run(LogScanner scanner, List<TransferPartition> partitions) {
+    ListedRecords run(LogScanner scanner, List<TransferPartition> partitions, Consumer<LogWalk> onEnd) {
         ListedRecords letters = new ListedRecords();
         scanner.run(
                 partitions,
@@ -59,6 +60,7 @@ final class DeadLetterSearch {
                             throw new RepairException("the records are erased, but the dead letters in " + partition
                                     + " could not be read to their end; run the command again");
                         }
+                        onEnd.accept(walk);
                     });
                 },
                 LogScanner.PATIENCE_MS);

@@ -10,6 +10,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.ErasureSearch;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicDescription;
@@ -44,6 +45,9 @@ public final class ErasurePlan {
     private static final RetractionChange RETRACT = RetractionChange.RETRACTION_CHANGE_RETRACT;
 
     private final String id = UUID.randomUUID().toString().replace("-", "").substring(0, ID_CHARS);
+    /** The id that the listing shows: this plan's own, or that of the erasure which it repeats. */
+    private final String erasureId;
+
     private final RepairTarget target;
     private final String reason;
     private final @Nullable Repository repository;
@@ -57,6 +61,8 @@ public final class ErasurePlan {
     private final List<Retraction> rows;
     private final long backupRecords;
     private final List<String> unsearched = new ArrayList<>();
+    /** Null unless the plan had to search them, which it does only if it erases no record. */
+    private final @Nullable List<Retraction> knownLetters;
 
     /**
      * What an erasure has done.
@@ -71,9 +77,16 @@ public final class ErasurePlan {
     /**
      * Reads the selected records, in the topics and their other copies in this cluster and in the repository.
      *
+     * @param repeated the id of an earlier erasure with the same selection, or null
      * @throws RepairException if the erasure would change nothing, exceed a limit, or miss records
      */
-    public ErasurePlan(RepairTarget target, Scope named, String reason, @Nullable Repository repository) {
+    public ErasurePlan(
+            RepairTarget target,
+            Scope named,
+            String reason,
+            @Nullable Repository repository,
+            @Nullable String repeated) {
+        this.erasureId = repeated == null ? id : repeated;
         this.target = target;
         this.reason = reason;
         this.repository = repository;
@@ -87,19 +100,34 @@ public final class ErasurePlan {
         this.partitionNumbers =
                 isOnePartition ? Set.of(named.partitions().get(0).partition()) : Set.of();
         this.scope = withRelated(named);
-        // The search can take long, so a refusal of the topics or the user comes first.
-        target.retractions.validate(
-                RETRACT, scope.topicIds().stream().map(this::empty).toList());
+        if (repeated == null) {
+            // The search can take long, so a refusal of the topics or the user comes first.
+            target.retractions.validate(
+                    RETRACT,
+                    scope.topicIds().stream().map(topicId -> empty(topicId, id)).toList());
+        } else if (erasures().stream().map(RetractedSpans::idOf).noneMatch(repeated::equals)) {
+            throw new RepairException(
+                    "these topics have no erasure " + repeated + "; 'tidemark topic erasures' lists them");
+        }
         this.letterTopics = letterTopics();
         this.findings = search(scope);
         requireReverted();
         this.backupRecords = repository == null ? 0 : Prune.countErased(repository, selector(List.of()));
-        boolean findsNothing =
-                findings.counts.isEmpty() && backupRecords == 0 && deadLetters().isEmpty();
-        if (findsNothing && erasures().isEmpty()) {
+        // A row makes every copy confirm again, which the search of one more repository must not.
+        boolean needsRows = !findings.counts.isEmpty()
+                || (repeated == null ? backupRecords > 0 || !findings.unseen.isEmpty() : repository == null);
+        this.knownLetters = needsRows ? null : deadLetters();
+        boolean hasLetters = knownLetters != null && count(knownLetters) > 0;
+        if (!needsRows && !hasLetters && erasures().isEmpty()) {
             throw scope.nothingMatches(findings);
+        } else if (findings.counts.isEmpty() && backupRecords == 0 && repeated == null) {
+            findings.warnings.add(
+                    "found no records " + scope.selection().describe()
+                            + ", so check the selection; the erasure removes only dead letters, and the bytes of deleted records");
         }
-        this.rows = findsNothing ? List.of() : inEveryTopic(rows(scope, findings, id));
+        this.rows = needsRows || hasLetters
+                ? withSearches(rows(scope, findings, id), scope.topicIds(), findings, id)
+                : List.of();
         noteOtherCopies();
     }
 
@@ -143,9 +171,10 @@ public final class ErasurePlan {
         return new Scope(partitions, named.selection(), true);
     }
 
-    private Retraction empty(ByteString topicId) {
+    private Retraction empty(ByteString topicId, String rowId) {
         return Retraction.newBuilder()
-                .setId(id)
+                .setId(rowId)
+                .setPartOf(rowId.equals(erasureId) ? "" : erasureId)
                 .setTopicId(topicId)
                 .setErased(true)
                 .setFormat(RetractedSpans.FORMAT)
@@ -215,20 +244,39 @@ public final class ErasurePlan {
                                 .setErased(true)
                                 .setWholeKeys(selectsWholeKeys())
                                 .setFormat(RetractedSpans.FORMAT)
-                                .setPartOf(row.getId().equals(id) ? "" : id)
+                                .setPartOf(row.getId().equals(erasureId) ? "" : erasureId)
                                 .build())
                         .toList();
     }
 
-    /** A topic without a match may still have the records on its disks below its log start, so it gets a row without spans. */
-    private List<Retraction> inEveryTopic(List<Retraction> found) {
-        Set<ByteString> matched = found.stream().map(Retraction::getTopicId).collect(Collectors.toSet());
-        return Stream.concat(
-                        found.stream(),
-                        scope.topicIds().stream()
-                                .filter(topicId -> !matched.contains(topicId))
-                                .map(this::empty))
-                .toList();
+    /**
+     * Gives each topic's first row what the search has not seen. A topic without a match may still have the records on its disks below its
+     * log start, or in another copy, so it gets a row without spans.
+     */
+    private List<Retraction> withSearches(
+            List<Retraction> found, Set<ByteString> topicIds, Findings searched, String rowId) {
+        Map<ByteString, List<Retraction>> byTopic =
+                found.stream().collect(Collectors.groupingBy(Retraction::getTopicId));
+        List<Retraction> all = new ArrayList<>();
+        for (TopicDescription topic : topics) {
+            ByteString topicId = topic.getTopicId();
+            if (topicIds.contains(topicId) || byTopic.containsKey(topicId)) {
+                List<Retraction> own = byTopic.getOrDefault(topicId, List.of(empty(topicId, rowId)));
+                all.add(own.get(0).toBuilder()
+                        .setSearch(ErasureSearch.newBuilder()
+                                .addAllPartitions(searched.unseen.getOrDefault(topicId, List.of()))
+                                .addAllOriginIds(RelatedTopics.lineage(topic).stream()
+                                        .filter(other -> !other.equals(topicId))
+                                        .toList()))
+                        .build());
+                all.addAll(own.subList(1, own.size()));
+            }
+        }
+        return all;
+    }
+
+    private static long count(List<Retraction> rows) {
+        return rows.stream().mapToLong(Retraction::getRecordCount).sum();
     }
 
     /** Those that the cluster has for the topics. A command that is repeated finishes what they have left. */
@@ -255,40 +303,13 @@ public final class ErasurePlan {
                         + " may have the records until its purge; purge it, or undelete it and erase them there");
             }
         }
-        for (TopicDescription topic : chosen(scope)) {
-            if (topic.getPartitionsList().stream()
-                            .anyMatch(partition -> partition.getIsrCount() < partition.getReplicasCount())
-                    && isCompacted(topic)) {
-                unsearched.add(
-                        "a replica of the compacted topic " + topic.getName()
-                                + " is out of sync, and may keep older values that the"
-                                + " leader no longer has; let it catch up before you erase, or have it copy the partition again afterwards");
-            }
-        }
-        if (!namesOffsets(scope.selection())) {
-            noteRepositories();
-        }
-    }
-
-    /** Nothing records which repositories an earlier command has searched, so another one is only a warning. */
-    private void noteRepositories() {
         Set<ByteString> ids = scope.topicIds();
-        List<BackupStatus> statuses = LaggingCopies.recorded(target.admin).getStatusesList().stream()
-                .filter(status -> ids.contains(status.getTopicId()) && status.getRestorableUntilMs() > 0)
-                .toList();
-        String advice =
-                " may have matching records that the cluster has deleted; repeat the command with --repo for each repository";
-        if (repository == null && !statuses.isEmpty()) {
-            unsearched.add("a backup" + advice);
-        } else if (repository != null) {
-            String own = copyName(repository);
-            if (statuses.stream()
-                    .flatMap(status -> ErasedCopies.of(status).stream())
-                    .anyMatch(copy -> copy.getName().startsWith(ErasedCopies.BACKUP)
-                            && !copy.getDismissed()
-                            && !copy.getName().equals(own))) {
-                findings.warnings.add("another repository" + advice + ", because its prune does not search for them");
-            }
+        if (repository == null
+                && !namesOffsets(scope.selection())
+                && LaggingCopies.recorded(target.admin).getStatusesList().stream()
+                        .anyMatch(status -> ids.contains(status.getTopicId()) && status.getRestorableUntilMs() > 0)) {
+            unsearched.add("a backup may have matching records that the cluster has deleted; repeat the command with"
+                    + " --repo for each repository, and with --repeat and the erasure's id");
         }
     }
 
@@ -320,18 +341,19 @@ public final class ErasurePlan {
     public Applied apply() {
         validate();
         List<Integer> fenced = store(rows);
-        List<Retraction> letters = deadLetters();
+        List<Retraction> letters = knownLetters == null ? deadLetters() : knownLetters;
+        letters = rows.isEmpty() && count(letters) == 0 ? List.of() : letters;
         store(letters);
-        long lettersErased =
-                letters.stream().mapToLong(Retraction::getRecordCount).sum();
-        String stored = rows.isEmpty() && letters.isEmpty() ? null : id;
+        long lettersErased = count(letters);
+        String stored = rows.isEmpty() && erasureId.equals(id) ? null : erasureId;
         if (repository == null) {
             return new Applied(stored, lettersErased, 0, fenced, List.of());
         }
         List<Retraction> all = target.retractions.list(List.of()).stream()
                 .filter(Retraction::getErased)
                 .toList();
-        Prune.Outcome outcome = Prune.run(repository, 0, Duration.ZERO, false, selector(all));
+        Prune.Outcome outcome =
+                Prune.run(repository, 0, Duration.ZERO, false, selector(all).of(stored == null ? "" : stored));
         confirm(target.admin, repository, outcome);
         return new Applied(stored, lettersErased, outcome.records(), fenced, obstacles(outcome));
     }
@@ -374,13 +396,21 @@ public final class ErasurePlan {
                 .filter(topic -> letterTopics.contains(topic.getName()))
                 .flatMap(topic -> LogScanner.partitionsOf(topic).stream())
                 .toList();
-        ListedRecords letters = new DeadLetterSearch(erasures(), scope).run(target.scanner, partitions);
-        if (letters.count() == 0) {
-            return List.of();
-        }
+        Findings searched = new Findings();
+        ListedRecords letters =
+                new DeadLetterSearch(erasures(), scope).run(target.scanner, partitions, searched::addUnseen);
         Scope wanted =
                 new Scope(partitions, Selection.ofAll(Set.of()).with(new Content(Set.of(), Map.of(), letters)), true);
-        return rows(wanted, search(wanted), id + LETTERS);
+        Set<ByteString> trimmed = topics.stream()
+                .filter(topic -> !TopicStates.isCopy(topic.getStatus().getState()))
+                .map(TopicDescription::getTopicId)
+                .filter(searched.unseen::containsKey)
+                .collect(Collectors.toSet());
+        return withSearches(
+                letters.count() == 0 ? List.of() : rows(wanted, search(wanted), id + LETTERS),
+                trimmed,
+                searched,
+                id + LETTERS);
     }
 
     /** Tells the cluster which erasures a prune has carried out. */
@@ -395,6 +425,11 @@ public final class ErasurePlan {
                                 .setReason(topic.getValue().reason()))
                         .build())
                 .toList();
+        record(admin, reports);
+    }
+
+    /** Records any number of reports. */
+    public static void record(Admin admin, List<BackupStatus> reports) {
         for (int from = 0; from < reports.size(); from += REPORTS_MAX) {
             admin.recordBackups(reports.subList(from, Math.min(reports.size(), from + REPORTS_MAX)));
         }

@@ -44,7 +44,13 @@ public final class ErasureProof {
             List<Copy> copies) {}
 
     /** The state is clean, pending or dismissed. */
-    public record Copy(String name, String state, String reason) {}
+    public record Copy(String name, String state, String reason) {
+        /** Whether it is pending, and removes the bytes by itself. */
+        public boolean isAdvancing() {
+            return state.equals(PENDING)
+                    && (name.equals(ErasedCopies.REPLICAS) || name.startsWith(ErasedCopies.STANDBY));
+        }
+    }
 
     /** Asks the cluster. A row that is listed after the statuses can only look less advanced than it is. */
     public ErasureProof(Admin admin, RetractionClient retractions) {
@@ -119,6 +125,16 @@ public final class ErasureProof {
                         .setTopicId(row.getTopicId())
                         .addCopies(ErasedCopy.newBuilder().setName(name).setDismissed(true))
                         .build())
+                .distinct()
+                .toList();
+    }
+
+    /** The reports that lift the rate limit of the pending replicas and standbys. */
+    public List<BackupStatus> hurries(String topic) {
+        return rows(topic).stream()
+                .flatMap(row -> copies(row).stream()
+                        .filter(Copy::isAdvancing)
+                        .map(copy -> ErasedCopies.hurry(row.getTopicId(), copy.name)))
                 .distinct()
                 .toList();
     }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.repair;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.SearchedPartition;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +44,9 @@ public final class Findings {
     public final List<PlanWarning> others = new ArrayList<>();
 
     public final List<String> warnings = new ArrayList<>();
+    /** By topic id, the partitions that had deleted records of the selection's range. */
+    final Map<ByteString, List<SearchedPartition>> unseen = new HashMap<>();
+
     long abortedUnseen;
     private boolean isApproximate;
 
@@ -51,6 +57,7 @@ public final class Findings {
         } else if (walk.state() != LogWalk.State.DONE || tally.hasLateRecords()) {
             unconfirmed.add(partition);
         }
+        addUnseen(walk);
         abortedUnseen += tally.abortedUnseen();
         tally.missed().ifPresent(offsets -> missed.put(partition, offsets));
         if (tally.isEmpty()) {
@@ -66,6 +73,11 @@ public final class Findings {
                         reader.group(),
                         reader,
                         (a, b) -> new GroupPositions.Reader(a.group(), a.share(), a.records() + b.records())));
+    }
+
+    void addUnseen(LogWalk walk) {
+        walk.unseen().ifPresent(log -> unseen.computeIfAbsent(walk.partition().topicId(), id -> new ArrayList<>())
+                .add(log));
     }
 
     boolean isApproximate() {

@@ -3,8 +3,11 @@ package io.tidemark.repair;
 
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TransferInfo;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Decides where to read one partition, and when a range of it is complete. Finds an arrival time by bisection. Pure. */
@@ -50,6 +53,9 @@ final class LogWalk {
     private long endOffset;
     private long logStartOffset;
     private long compactingEndOffset;
+    private long highWatermark;
+    private long expiredEndOffset;
+    private boolean hasHoles;
     private int leaderEpoch;
     private boolean hasTransactions;
 
@@ -98,6 +104,17 @@ final class LogWalk {
         return compactingEndOffset;
     }
 
+    /** The records of the range that the log had deleted; empty if there are none. */
+    Optional<SearchedPartition> unseen() {
+        SearchedPartition.Builder log = SearchedPartition.newBuilder()
+                .setStartOffset(logStartOffset > range.startOffset() ? logStartOffset : 0)
+                .setCompactedEndOffset(hasHoles || compactingEndOffset > logStartOffset ? highWatermark : 0)
+                .setExpiredEndOffset(expiredEndOffset);
+        return log.getStartOffset() + log.getCompactedEndOffset() == 0
+                ? Optional.empty()
+                : Optional.of(log.setPartition(partition.partition()).build());
+    }
+
     /** As of the last read. */
     int leaderEpoch() {
         return leaderEpoch;
@@ -123,6 +140,7 @@ final class LogWalk {
         }
         TransferInfo info = result.response().getTransfer();
         leaderEpoch = info.getLeaderEpoch();
+        highWatermark = Math.max(highWatermark, result.highWatermark());
         hasTransactions |= info.getHasTransactions();
         compactingEndOffset = Math.max(
                 compactingEndOffset, info.hasCompactingEndOffset() ? info.getCompactingEndOffset() : Long.MAX_VALUE);
@@ -173,6 +191,9 @@ final class LogWalk {
 
     private boolean visit(List<LogBatch> batches) {
         for (LogBatch batch : batches) {
+            hasHoles |= batch.mayBeCompacted();
+            expiredEndOffset =
+                    CompactedBatches.hasExpiredTombstones(batch.bytes()) ? batch.endOffset() : expiredEndOffset;
             boolean isLater = batch.arrivalMs() > range.untilMs();
             // An import raises the time of a batch without records, but does not mark it as approximate.
             boolean endsRange = isLater && batch.isExact() && batch.hasRecords();

@@ -4,6 +4,7 @@ package io.tidemark.repair;
 import com.google.protobuf.ByteString;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -40,7 +41,7 @@ final class RelatedTopics {
 
     /** Whether the name is one of these, or that of a copy which one of them has replaced. */
     static boolean isFormer(String name, Set<String> names) {
-        return names.contains(name.replaceFirst("\\.(replaced-[A-Za-z0-9-]+|diverged\\.\\d+)$", ""));
+        return names.contains(ReservedNames.formerName(name));
     }
 
     static Set<ByteString> lineage(TopicDescription topic) {

@@ -39,7 +39,12 @@ final class ErasureRecording {
         }
         ErasedCopy known = ErasedCopies.named(row, given.getName());
         List<Retraction> erasures = Erasures.of(cluster.before(), topic.topicId());
-        if (given.getName().startsWith(ErasedCopies.BROKER) && !given.getDismissed()) {
+        long lastMs = Erasures.lastMs(erasures);
+        if (given.getHurried()) {
+            return known.getErasedUntilMs() < lastMs
+                    ? with(row, known.toBuilder().setHurried(true))
+                    : row;
+        } else if (given.getName().startsWith(ErasedCopies.BROKER) && !given.getDismissed()) {
             return given.getLayout() == Erasures.layout(topic, erasures)
                     ? confirmIfClean(cluster, topic, with(row, given.toBuilder()), erasures)
                     : row;
@@ -47,8 +52,9 @@ final class ErasureRecording {
             return with(row, known.toBuilder().setDismissed(true));
         }
         // No copy can confirm an erasure that is yet to be made.
-        long untilMs = Math.min(given.getErasedUntilMs(), Erasures.lastMs(erasures));
-        return with(row, given.toBuilder().setErasedUntilMs(Math.max(untilMs, known.getErasedUntilMs())));
+        long untilMs = Math.max(Math.min(given.getErasedUntilMs(), lastMs), known.getErasedUntilMs());
+        return with(
+                row, given.toBuilder().setErasedUntilMs(untilMs).setHurried(known.getHurried() && untilMs < lastMs));
     }
 
     /** Once no broker has the records, none can get them back from another, so the confirmation is final. */

@@ -146,8 +146,11 @@ final class RetractionChanges {
         }
         // Copies confirm erasures by their time.
         long earliestMs = given.getErased() ? Erasures.lastMs(Erasures.of(cluster.before(), topic.topicId())) + 1 : 0;
-        return put(Retraction.newBuilder()
-                .setErased(given.getErased())
+        Retraction.Builder row = Retraction.newBuilder();
+        if (given.getErased() && given.hasSearch()) {
+            row.setSearch(given.getSearch());
+        }
+        return put(row.setErased(given.getErased())
                 .setWholeKeys(given.getErased() && given.getWholeKeys() && isCompacted)
                 .setId(given.getId())
                 .setTopicId(given.getTopicId())

@@ -2,6 +2,8 @@
 package io.tidemark.metadata.image;
 
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.RetractedSpans;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,5 +45,15 @@ public final class Erasures {
             digest = 1_000_003 * (1_000_003 * digest + partition.replicas().hashCode()) + partition.leaderEpoch();
         }
         return digest;
+    }
+
+    /** For each erasure after a time, the row with its latest search. */
+    public static List<Retraction> searchesAfter(List<Retraction> rows, long timeMs) {
+        Map<String, Retraction> latest = new TreeMap<>();
+        rows.stream()
+                .filter(row -> row.hasSearch() && row.getTimeMs() > timeMs)
+                .sorted(Comparator.comparingLong(Retraction::getTimeMs))
+                .forEach(row -> latest.put(RetractedSpans.idOf(row), row));
+        return List.copyOf(latest.values());
     }
 }

@@ -159,4 +159,27 @@ class ErasureRecordingTest {
         reportClean(0, 1, 2);
         assertThat(change(RetractionChange.RETRACTION_CHANGE_FORGET, plain)).isTrue();
     }
+
+    private boolean isHurried(String name) {
+        return ErasedCopies.named(
+                        Objects.requireNonNull(
+                                cluster.image.rows(BackupCommands.TABLE).get(TestCluster.TOPIC)),
+                        name)
+                .getHurried();
+    }
+
+    @Test
+    void aCopyIsHurriedUntilItConfirms() {
+        for (String name : List.of(ErasedCopies.REPLICAS, "standby-west/dr")) {
+            report(name, copy -> copy.setHurried(true).setErasedUntilMs(Long.MAX_VALUE));
+        }
+        report("standby-west/dr", copy -> copy.setReason("busy"));
+        assertThat(List.of(ErasedCopies.REPLICAS, "standby-west/dr")).allMatch(this::isHurried);
+        assertThat(isConfirmed()).isFalse();
+
+        reportClean(0, 1, 2);
+        report("standby-west/dr", copy -> copy.setErasedUntilMs(Long.MAX_VALUE));
+        report(ErasedCopies.REPLICAS, copy -> copy.setHurried(true));
+        assertThat(List.of(ErasedCopies.REPLICAS, "standby-west/dr")).noneMatch(this::isHurried);
+    }
 }

@@ -92,6 +92,21 @@ public record CompactionPolicy(
                 retracted);
     }
 
+    /** This policy, for a pass that is due however few bytes are new. */
+    public CompactionPolicy atOnce(boolean isHurried) {
+        return new CompactionPolicy(
+                deleteRetentionMs,
+                0,
+                memoryBytes,
+                isHurried ? Long.MAX_VALUE : bytesPerSecond,
+                keepTombstonesFrom,
+                minLagMs,
+                maxLagMs,
+                retentionMs,
+                aborted,
+                retracted);
+    }
+
     /** This policy, for one pass over a log with transactions. */
     public CompactionPolicy dropping(AbortedBatches batches) {
         return new CompactionPolicy(

@@ -2,6 +2,7 @@
 package io.tidemark.engine.log;
 
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /** A log that can remove single records from its files. */
 public interface ErasableLog {
@@ -16,7 +17,10 @@ public interface ErasableLog {
     }
 
     /** Rewrites the segments that the erasure changes, and deletes the originals. Blocks; any thread. */
-    Outcome erase(Erasure erasure, long bytesPerSecond) throws IOException;
+    Outcome erase(Erasure erasure, long bytesPerSecond, BooleanSupplier isHurried) throws IOException;
+
+    /** Whether a compacted batch below the offset has tombstones that have yet to expire. Blocks; any thread. */
+    boolean hasTombstonesBelow(long offset) throws IOException;
 
     /** Starts a segment. Owner thread. */
     void roll() throws IOException;

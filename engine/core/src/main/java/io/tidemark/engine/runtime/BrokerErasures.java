@@ -32,6 +32,9 @@ final class BrokerErasures {
     /** A confirmed erasure is checked only for a log that was opened since, which may be from an old volume. */
     private static final int CHECKS_PER_RECHECK = 600;
 
+    /** A clean report is repeated, because the broker that the controller waits for may be unregistered. */
+    private static final int CHECKS_PER_REPORT = 60;
+
     private static final int REPORTS_MAX = 200;
     private static final long REPORT_TIMEOUT_MS = 5_000;
 
@@ -40,6 +43,7 @@ final class BrokerErasures {
     private final PartitionDirectory directory;
     private final LogStore store;
     private final Executor cleaner;
+    private final Housekeeping housekeeping;
     private final Map<PartitionKey, ReplicaErasure> replicas = new ConcurrentHashMap<>();
     private final Map<PartitionKey, ReplicaErasure.Progress> progress = new ConcurrentHashMap<>();
     private final Map<UUID, Wipe> wipes = new HashMap<>();
@@ -52,7 +56,13 @@ final class BrokerErasures {
     private record Wipe(long layout, BooleanSupplier isDone) {}
 
     BrokerErasures(
-            int brokerId, MetadataClient metadata, PartitionDirectory directory, LogStore store, Executor cleaner) {
+            int brokerId,
+            MetadataClient metadata,
+            PartitionDirectory directory,
+            LogStore store,
+            Executor cleaner,
+            Housekeeping housekeeping) {
+        this.housekeeping = housekeeping;
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.directory = directory;
@@ -76,17 +86,24 @@ final class BrokerErasures {
             TopicImage topic = image.topics().get(topicId);
             BackupStatus status =
                     image.rows(BackupCommands.TABLE).getOrDefault(topicId, BackupStatus.getDefaultInstance());
-            boolean isConfirmed =
-                    ErasedCopies.named(status, ErasedCopies.REPLICAS).getErasedUntilMs() >= Erasures.lastMs(rows);
+            ErasedCopy all = ErasedCopies.named(status, ErasedCopies.REPLICAS);
+            boolean isConfirmed = all.getErasedUntilMs() >= Erasures.lastMs(rows);
             if (topic == null || topic.isDeleted() || (isConfirmed && !rechecks)) {
                 return;
             }
-            ReplicaErasure.Work work = new ReplicaErasure.Work(rows, Erasures.layout(topic, rows), isConfirmed);
+            ReplicaErasure.Work work = new ReplicaErasure.Work(
+                    rows,
+                    Erasures.layout(topic, rows),
+                    isConfirmed,
+                    all.getHurried(),
+                    new UnseenRecords.Searches(
+                            topic,
+                            Erasures.searchesAfter(rows, all.getErasedUntilMs()),
+                            housekeeping.compaction(topic, all.getHurried())));
             ErasedCopy.Builder report = checkReplicas(topic, work);
             if (!isConfirmed) {
                 ErasedCopy whole = withOtherFiles(topicId, work, report);
-                // A clean report is repeated, because the broker that the controller waits for may be unregistered.
-                if (!whole.equals(ErasedCopies.named(status, whole.getName())) || checks % 60 == 0) {
+                if (!whole.equals(ErasedCopies.named(status, whole.getName())) || checks % CHECKS_PER_REPORT == 0) {
                     reports.add(BackupCommands.Result.of(topicId, whole));
                 }
             }

@@ -23,7 +23,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,21 +147,31 @@ final class Housekeeping {
                     host.retain(policy, wallMs, nowMs);
                     host.tend(layout, nowMs);
                     if (compaction != null) {
-                        host.compact(
-                                compaction
-                                        .keepingTombstonesFrom(firstKeptTombstone(host.state()))
-                                        .respecting(directory
-                                                .part(RetractionIndex.class)
-                                                .forCompaction(image.get(), key)),
-                                host.state().role() == ReplicaState.Role.LEADER
-                                        ? MirrorCuts.visibility(image.get(), key)
-                                        : MirrorCuts.followerVisibility(image.get(), key),
-                                wallMs,
-                                cleaner);
+                        compact(host, compaction, wallMs);
                     }
                 });
             }
         }
+    }
+
+    /** What compacts a log of the topic at once, unless its cleanup is held; null if the topic is not compacted. */
+    @Nullable
+    Consumer<PartitionHost> compaction(TopicImage topic, boolean isHurried) {
+        CompactionPolicy policy = settings.compaction(topic);
+        return policy == null
+                ? null
+                : isHeld(topic) ? host -> {} : host -> compact(host, policy.atOnce(isHurried), clock.wallMs());
+    }
+
+    private void compact(PartitionHost host, CompactionPolicy policy, long wallMs) {
+        host.compact(
+                policy.keepingTombstonesFrom(firstKeptTombstone(host.state()))
+                        .respecting(directory.part(RetractionIndex.class).forCompaction(image.get(), host.key)),
+                host.state().role() == ReplicaState.Role.LEADER
+                        ? MirrorCuts.visibility(image.get(), host.key)
+                        : MirrorCuts.followerVisibility(image.get(), host.key),
+                wallMs,
+                cleaner);
     }
 
     private static boolean isHeld(TopicImage topic) {

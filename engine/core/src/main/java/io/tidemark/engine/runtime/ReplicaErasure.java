@@ -20,17 +20,19 @@ import java.util.concurrent.Executor;
 /** Removes a topic's erased records from one open log and, in a leader, from the tier. Shard thread only. */
 final class ReplicaErasure {
     private static final long BYTES_PER_SECOND = 64L << 20;
-    private static final long RETRY_MS = 10_000;
+    static final long RETRY_MS = 10_000;
 
     final PartitionLog log;
     private final Executor thread;
+    private final UnseenRecords unseen;
     /** The erasures that the last complete pass has covered, and the leader epoch in which it began. */
     private List<Retraction> covered = List.of();
 
     private int coveredEpoch = -1;
-    /** Those of a pass that came before the log had all their offsets. */
+    /** Those of a pass that came before the log had all their offsets, or had lost its unseen records. */
     private List<Retraction> begun = List.of();
 
+    private volatile boolean isHurried;
     private boolean isRunning;
     private long retryMs = Long.MIN_VALUE;
     private String failure = "";
@@ -40,7 +42,12 @@ final class ReplicaErasure {
      *
      * @param isConfirmed whether the controller has found all brokers clean, so that no replica can get the records back from another
      */
-    record Work(List<Retraction> rows, long layout, boolean isConfirmed) {}
+    record Work(
+            List<Retraction> rows,
+            long layout,
+            boolean isConfirmed,
+            boolean isHurried,
+            UnseenRecords.Searches searches) {}
 
     /** The reasons are empty for a copy that is clean. */
     record Progress(long layout, int leaderEpoch, String reason, String tierReason, boolean keepsVersions) {}
@@ -48,10 +55,12 @@ final class ReplicaErasure {
     ReplicaErasure(PartitionLog log, Executor thread) {
         this.log = log;
         this.thread = thread;
+        this.unseen = new UnseenRecords(thread);
     }
 
     /** Starts a pass if one is due. */
     Progress check(PartitionHost host, Work work, long nowMs) {
+        isHurried = work.isHurried;
         ReplicaState state = host.state();
         String reason = checkLog(host, work, state, nowMs);
         HostTier tier = host.tier;
@@ -62,7 +71,9 @@ final class ReplicaErasure {
                 : objects == null
                         ? "its leader is starting"
                         : objects.require(
-                                work.layout, () -> RetractionIndex.recordsOf(work.rows, host.key.partition()));
+                                work.layout,
+                                work.searches.startOffset(host.key.partition()),
+                                () -> RetractionIndex.recordsOf(work.rows, host.key.partition()));
         String error =
                 tier == null || tierReason.isEmpty() ? "" : tier.status(nowMs).getError();
         return new Progress(
@@ -83,6 +94,8 @@ final class ReplicaErasure {
                 .toList();
         if (due.isEmpty()) {
             return "";
+        } else if (work.searches.mustKeepKeys(host.key.partition())) {
+            return "a replica is out of sync, and must first learn the keys from the erased records";
         }
         long endOffset = due.stream()
                 .flatMap(row -> row.getSpansList().stream())
@@ -90,15 +103,14 @@ final class ReplicaErasure {
                 .mapToLong(RetractedSpan::getEndOffset)
                 .max()
                 .orElse(0);
-        boolean hasAll = state.highWatermark() >= endOffset;
+        String obstacle = state.highWatermark() < endOffset
+                ? "it has not committed offset " + (endOffset - 1) + " yet"
+                : unseen.check(host, owner.erasable(), work, nowMs);
+        boolean hasAll = obstacle.isEmpty();
         if (!isRunning && nowMs >= retryMs && (hasAll || !begun.equals(work.rows))) {
             start(host, owner.erasable(), erasure(host, due, state), work.rows, hasAll);
         }
-        return !failure.isEmpty()
-                ? failure
-                : hasAll
-                        ? "its segments are being rewritten"
-                        : "it has not committed offset " + (endOffset - 1) + " yet";
+        return !failure.isEmpty() ? failure : hasAll ? "its segments are being rewritten" : obstacle;
     }
 
     private static Erasure erasure(PartitionHost host, List<Retraction> rows, ReplicaState state) {
@@ -126,7 +138,7 @@ final class ReplicaErasure {
         int leaderEpoch = host.replica.leaderEpoch();
         thread.execute(() -> {
             try {
-                ErasableLog.Outcome outcome = files.erase(erasure, BYTES_PER_SECOND);
+                ErasableLog.Outcome outcome = files.erase(erasure, BYTES_PER_SECOND, () -> isHurried);
                 host.log.deliver((same, nowMs) -> {
                     isRunning = false;
                     failure = "";

@@ -21,6 +21,10 @@ final class TierErasure {
     private @Nullable HiddenRecords records;
     private long wantedLayout;
     private long runningLayout;
+    /** The search has not seen the records below it, so the objects must first give them up. */
+    private long startOffset;
+
+    private boolean startsEarlier;
     /** The unlisted objects that may have the records; null until the listed ones are clean. */
     private @Nullable List<String> garbage;
 
@@ -55,7 +59,8 @@ final class TierErasure {
     }
 
     /** Asks for the records of a layout to be erased. Returns what keeps the tier from being clean; empty if it is. */
-    String require(long layout, Supplier<HiddenRecords> erased) {
+    String require(long layout, long searchedStartOffset, Supplier<HiddenRecords> erased) {
+        startOffset = searchedStartOffset;
         if (layout != wantedLayout) {
             wantedLayout = layout;
             records = erased.get();
@@ -64,6 +69,9 @@ final class TierErasure {
         }
         if (records == null) {
             return "";
+        } else if (startsEarlier) {
+            return "the search began at offset " + startOffset + ", above its start; if it follows no other log, run"
+                    + " 'tidemark topic erase' again with --repeat";
         }
         return garbage == null || garbage.isEmpty()
                 ? "its objects are being rewritten"
@@ -77,7 +85,9 @@ final class TierErasure {
     /** The job to run now, if any. */
     @Nullable
     TierJob next(TierRecord row, String prefix, Supplier<TierRoot> description, long nowMs) {
-        if (records == null || nowMs < dueMs) {
+        startsEarlier = row.getContent().getStartOffset()
+                < Math.min(startOffset, row.getContent().getEndOffset());
+        if (records == null || nowMs < dueMs || startsEarlier) {
             return null;
         }
         // Uploads take turns with a job that fails.

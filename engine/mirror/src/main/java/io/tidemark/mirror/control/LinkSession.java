@@ -2,14 +2,10 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.engine.runtime.NamedThreads;
-import io.tidemark.metadata.command.BackupCommands;
-import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.FormerChains;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.Predecessors;
 import io.tidemark.mirror.sync.Receipts;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.switches.SwitchRequest.AdvanceCut;
@@ -34,20 +30,16 @@ import io.tidemark.mirror.sync.switches.SwitchRequest.Reverse;
 import io.tidemark.mirror.sync.switches.SwitchRequest.ReviewAccess;
 import io.tidemark.mirror.sync.switches.SwitchRequest.SendRedirect;
 import io.tidemark.mirror.sync.switches.SwitchRequest.StoreStayingNames;
-import io.tidemark.v1.BackupStatus;
-import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.TopicAlteration;
-import io.tidemark.wire.ErasedCopies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -89,6 +81,7 @@ final class LinkSession implements AutoCloseable {
     private final AclFollower acls;
     private final OmissionSurvey omissions;
     private final Receipts receipts;
+    private final ErasureReporter erasures;
     private final RedirectSender redirects;
     private final FormerChains chains = new FormerChains();
     private @Nullable SourceControl control;
@@ -105,6 +98,7 @@ final class LinkSession implements AutoCloseable {
         this.omissions = new OmissionSurvey(target, source);
         this.topics = new TopicFollower(target, source, pool);
         this.retractions = new RetractionFollower(target, source);
+        this.erasures = new ErasureReporter(target, this::control, retractions, receipts);
         this.cut = new CutFollower(target, descriptions, source, search.address(), refreshPool);
         this.groups = new GroupFollower(target, source, cut, groupPool, refreshPool);
         long pauseMs = Math.max(ACTIVE_GROUPS_MS, Links.syncIntervalMs(link.getSpec()) / 5);
@@ -136,6 +130,9 @@ final class LinkSession implements AutoCloseable {
         report.addAllProblems(unredirected);
         if (step == LinkStep.WATCH && link.getPhase() == MirrorPhase.MIRROR_PHASE_FAILED_OVER) {
             retractions.recover(link);
+        }
+        if (step == LinkStep.WATCH) {
+            erasures.confirmPromoted(link);
         }
     }
 
@@ -199,38 +196,9 @@ final class LinkSession implements AutoCloseable {
                             sourceTopics,
                             partitions(link),
                             target.broker().clock().wallMs()));
-            control().record(receipts.erasures(erased(link, sync.followed())));
+            erasures.confirm(
+                    link, sync.followed().stream().map(TopicSync.Pair::local).toList());
         }
-    }
-
-    /** A topic that a failback or resync has set aside copies no erasure, so it needs one of its own. */
-    private Map<UUID, ErasedCopy> erased(MirrorLink link, List<TopicSync.Pair> followed) {
-        ClusterImage image = target.image();
-        Map<UUID, ErasedCopy> reports = new TreeMap<>();
-        for (TopicSync.Pair pair : followed) {
-            ErasedCopy.Builder report =
-                    ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, pair.local(), link));
-            if (report.getErasedUntilMs() == 0) {
-                continue;
-            }
-            for (TopicImage aside :
-                    Predecessors.setAside(image, pair.local().name()).toList()) {
-                long untilMs = erasedUntilMs(image, aside, link);
-                if (untilMs < report.getErasedUntilMs()) {
-                    report.setErasedUntilMs(untilMs)
-                            .setReason("its topic " + aside.name()
-                                    + " may have the records; on that cluster, erase them in that topic"
-                                    + " and run 'tidemark topic erasures', or purge it");
-                }
-            }
-            reports.put(pair.source().topicId(), report.build());
-        }
-        return reports;
-    }
-
-    private static long erasedUntilMs(ClusterImage image, TopicImage topic, MirrorLink link) {
-        BackupStatus status = image.rows(BackupCommands.TABLE).get(topic.topicId());
-        return status == null ? 0 : ErasedCopies.erasedUntilMs(status, link.getSourceClusterId());
     }
 
     private Map<String, List<Long>> openEnds(List<TopicSync.Pair> followed) {

@@ -3,6 +3,7 @@ package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.InspectedSource;
@@ -11,18 +12,27 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.RetractionSync;
 import io.tidemark.mirror.sync.SwitchoverCheck;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.Batches;
+import io.tidemark.record.RecordView;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.wire.FieldBytes;
 import io.tidemark.wire.SpanOffsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -151,7 +161,9 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
             String cause =
                     "the source's nodes list different ones, or its log has diverged from this copy; the mirror tries again";
             for (List<Retraction> chunk : new RetractionSync(target.image(), rows).changes(behind, this::endOffset)) {
-                cause = store(link, chunk, cause);
+                List<Retraction> checked =
+                        chunk.stream().flatMap(row -> checked(row).stream()).toList();
+                cause = checked.isEmpty() ? cause : store(link, checked, cause);
             }
             RetractionSync after = new RetractionSync(target.image(), listed);
             for (TopicImage copy : behind) {
@@ -161,6 +173,49 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
             }
         }
         return refused;
+    }
+
+    /**
+     * A log learns the keys of an erasure from its own erased records, which no transfer returns any more. Notes the partitions that
+     * have older records but not those. Empty while a partition cannot be read.
+     */
+    private Optional<Retraction> checked(Retraction row) {
+        TopicImage copy = target.image().topics().get(Uuids.of(row.getTopicId()));
+        if (copy == null || !row.hasSearch() || !row.getWholeKeys()) {
+            return Optional.of(row);
+        }
+        Retraction own = target.image().rows(Retractions.TABLE).get(Retractions.key(row));
+        if (own != null) {
+            return Optional.of(row.toBuilder().setSearch(own.getSearch()).build());
+        }
+        Map<Integer, Long> lastOffsets = row.getSpansList().stream()
+                .collect(Collectors.toMap(RetractedSpan::getPartition, span -> span.getEndOffset() - 1, Math::max));
+        Retraction.Builder checked = row.toBuilder();
+        try {
+            for (SearchedPartition.Builder log : checked.getSearchBuilder().getPartitionsBuilderList()) {
+                Long lastOffset = lastOffsets.get(log.getPartition());
+                if (log.getCompactedEndOffset() > 0
+                        && lastOffset != null
+                        && log.getPartition() < copy.partitions().size()
+                        && hasMissed(target.read(copy, log.getPartition(), lastOffset, 1), lastOffset)) {
+                    log.setLacksReplacements(true);
+                }
+            }
+        } catch (LinkException offline) {
+            return Optional.empty();
+        }
+        return Optional.of(checked.build());
+    }
+
+    private static boolean hasMissed(FetchedPartition read, long offset) {
+        for (ByteBuffer batch : Batches.split(FieldBytes.inPlace(read.getBatches()))) {
+            for (RecordView record : BatchRecords.of(batch)) {
+                if (record.offset() == offset) {
+                    return false;
+                }
+            }
+        }
+        return read.getLogStartOffset() < Math.min(offset, read.getHighWatermark());
     }
 
     /** Returns the refusal, or else {@code earlier}. The trial keeps a lasting refusal from filling the metadata log. */

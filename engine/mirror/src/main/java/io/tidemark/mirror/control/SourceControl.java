@@ -413,6 +413,16 @@ final class SourceControl implements AutoCloseable {
         }
     }
 
+    /** None if the source refuses, as with receipts. */
+    List<BackupStatus> backups() {
+        try {
+            return admin.describeBackups().getStatusesList();
+        } catch (TidemarkException e) {
+            LOG.debug("Failed to read the source's reports", e);
+            return List.of();
+        }
+    }
+
     MirrorLink reverse(ReverseMirrorRequest request) {
         return admin.mirrors().reverse(request).getLink();
     }

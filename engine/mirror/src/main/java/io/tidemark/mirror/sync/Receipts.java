@@ -74,10 +74,15 @@ public final class Receipts {
             if (!report.equals(confirmed.put(topicId, report))) {
                 due.add(BackupStatus.newBuilder()
                         .setTopicId(Uuids.toBytes(topicId))
-                        .addCopies(report.toBuilder().setName(ErasedCopies.standby(sender)))
+                        .addCopies(report.toBuilder().setName(copyName()))
                         .build());
             }
         });
         return due;
+    }
+
+    /** This link among the source's copies. */
+    public String copyName() {
+        return ErasedCopies.standby(sender);
     }
 }

@@ -10,9 +10,14 @@ import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.SearchedPartition;
+import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.RetractedSpans;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,18 +30,19 @@ import java.util.function.LongPredicate;
 
 /**
  * Removes erased records from the chunks that a prune keeps. An empty object under {@code erased/} says that no pack has those of an
- * erasure any more, which saves later prunes the search.
+ * erasure any more, which saves later prunes the search. Another one says that its selection was applied here.
  */
 final class ChunkErasure {
     private static final String FINISHED = "erased/";
+    private static final String SEARCHED = FINISHED + "searched-";
 
     private final Repository snapshot;
     private final Prune.Selector selector;
     private final Map<Integer, Wanted> byTimeline = new HashMap<>();
-    /** The keys of the erasures whose records the backup has all read, and the topics with others. */
+    /** The keys of the erasures whose records the backup has all read, and why a topic has others. */
     private final Set<String> finishing = new HashSet<>();
 
-    private final Set<UUID> unfinished = new HashSet<>();
+    private final Map<UUID, String> unfinished = new HashMap<>();
     private final Map<UUID, Long> lastErasureMs = new TreeMap<>();
     private final Map<String, Boolean> changedPacks = new HashMap<>();
     private boolean hasUnreadable;
@@ -63,10 +69,21 @@ final class ChunkErasure {
                 topic -> add(topic, catalog.timelines(topic), erasures.getOrDefault(topic.id(), List.of()), finished));
     }
 
+    static String searchedKey(UUID topicId, String erasureId) {
+        return SEARCHED + topicId + "-" + erasureId;
+    }
+
     private void add(TopicHistory topic, List<Timeline> timelines, List<Retraction> rows, Set<String> finished) {
-        List<Retraction> due = new ArrayList<>();
         Map<Integer, Timeline> latest = new HashMap<>();
         timelines.forEach(timeline -> latest.put(timeline.partition(), timeline));
+        List<Timeline> searched = timelines.stream()
+                .filter(timeline ->
+                        selector.searches(topic, timeline, timeline.equals(latest.get(timeline.partition()))))
+                .toList();
+        if (!searched.isEmpty() && !selector.erasureId().isEmpty()) {
+            finishing.add(searchedKey(topic.id(), selector.erasureId()));
+        }
+        List<Retraction> due = new ArrayList<>();
         for (Retraction row : rows) {
             lastErasureMs.merge(topic.id(), row.getTimeMs(), Math::max);
             String key = FINISHED + topic.id() + "-" + row.getId();
@@ -79,18 +96,52 @@ final class ChunkErasure {
                 Timeline timeline = latest.get(span.getPartition());
                 return timeline != null && timeline.endOffset() >= span.getEndOffset();
             });
-            if (hasAll || !topic.isActive()) {
+            String searchedKey = searchedKey(topic.id(), RetractedSpans.idOf(row));
+            if (!finished.contains(searchedKey)
+                    && !finishing.contains(searchedKey)
+                    && mayHaveUnseen(topic, timelines, row)) {
+                unfinished.put(
+                        topic.id(),
+                        "it may have matching records that the cluster had deleted; " + ErasedCopies.repeat(row)
+                                + " and this repository as --repo");
+            } else if (hasAll || !topic.isActive()) {
                 finishing.add(key);
             } else {
-                unfinished.add(topic.id());
+                unfinished.putIfAbsent(
+                        topic.id(), "the backup has not read up to the erased records; run it, and prune again");
             }
         }
+        timelines.stream()
+                .filter(timeline -> !due.isEmpty())
+                .forEach(timeline ->
+                        byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), false)));
+        searched.forEach(
+                timeline -> byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), true)));
+    }
+
+    /** False only if every record here was in the log that the erasure has searched. */
+    private boolean mayHaveUnseen(TopicHistory topic, List<Timeline> timelines, Retraction row) {
+        if (!row.hasSearch()) {
+            return false;
+        }
+        Map<Integer, SearchedPartition> logs = new HashMap<>();
+        row.getSearch().getPartitionsList().forEach(log -> logs.put(log.getPartition(), log));
+        Set<Integer> partitions = new HashSet<>();
         for (Timeline timeline : timelines) {
-            boolean isSearched = selector.searches(topic, timeline, timeline.equals(latest.get(timeline.partition())));
-            if (isSearched || !due.isEmpty()) {
-                byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), isSearched));
+            SearchedPartition log = logs.getOrDefault(timeline.partition(), SearchedPartition.getDefaultInstance());
+            if (!partitions.add(timeline.partition())
+                    || log.getCompactedEndOffset() > 0
+                    || timeline.startOffset() < Math.min(log.getStartOffset(), timeline.endOffset())) {
+                return true;
             }
         }
+        return snapshot.storedCatalog().topics().stream()
+                .filter(other -> !other.id().equals(topic.id()))
+                .filter(other -> ReservedNames.formerName(other.name()).equals(topic.name())
+                        || row.getSearch().getOriginIdsList().contains(TopicIds.bytes(other.id())))
+                .anyMatch(other -> new StoredRetractions(other)
+                        .erasures().stream()
+                                .noneMatch(own -> RetractedSpans.idOf(own).equals(RetractedSpans.idOf(row))));
     }
 
     /** Whether any pack may have erased records, also one that an earlier prune has replaced. */
@@ -174,8 +225,8 @@ final class ChunkErasure {
         }
         Map<UUID, Prune.Erased> erased = new TreeMap<>();
         lastErasureMs.forEach((topicId, lastMs) -> {
-            String reason = unfinished.contains(topicId)
-                    ? "the backup has not read up to the erased records; run it, and prune again"
+            String reason = unfinished.containsKey(topicId)
+                    ? unfinished.getOrDefault(topicId, "")
                     : isActive() && !obstacle.isEmpty()
                             ? obstacle
                             : snapshot.storage().store().keepsDeletedVersions()

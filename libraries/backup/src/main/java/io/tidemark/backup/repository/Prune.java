@@ -78,6 +78,11 @@ public final class Prune {
             return List.of();
         }
 
+        /** The erasure whose selection {@link #offsets} applies; empty if there is none. */
+        default String erasureId() {
+            return "";
+        }
+
         /** Whether to offer a timeline's batches to {@link #offsets}. */
         default boolean searches(TopicHistory topic, Timeline timeline, boolean isLatest) {
             return false;

@@ -251,6 +251,14 @@ public final class Repository {
         return new Unavailable(inventory.findMissing(state, Integer.MAX_VALUE), inventory.describeArchived());
     }
 
+    /** Whether a prune has applied the selection of an erasure to a topic. */
+    public boolean wasSearched(UUID topicId, String erasureId) {
+        return storage()
+                .store()
+                .find(ChunkErasure.searchedKey(topicId, erasureId))
+                .isPresent();
+    }
+
     Storage storage() {
         return storage;
     }

@@ -101,8 +101,7 @@ public final class Restore {
                                     repository, cluster.describeCluster(), options.has(Flag.OLD_CLUSTER_STOPPED))
                             : Optional.empty());
         }
-        this.retractions =
-                new RestoredRetractions(repository.state(), contents, target, planned.timeMs(), tier::retractions);
+        this.retractions = new RestoredRetractions(repository, contents, target, planned.timeMs(), tier::retractions);
         planned = retractions.complete(tier.complete(planned), state);
         List<PlanWarning> refusals = planned.refusals();
         if (refusals.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {

@@ -8,7 +8,7 @@ import io.tidemark.backup.catalog.Successors;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.format.Author;
-import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.LogRange;
@@ -51,6 +51,7 @@ final class RestoredRetractions {
     /** Whether release 0.4.0 or an earlier one made the last backup. It stores no retractions. */
     private final boolean isOfOldTool;
 
+    private final Repository repository;
     private final Catalog catalog;
     private final SharedRecords shared;
     private final RestoreTarget target;
@@ -63,12 +64,17 @@ final class RestoredRetractions {
     private Successors successors = new Successors(List.of(), id -> Optional.empty());
 
     RestoredRetractions(
-            RepositoryState state,
+            Repository repository,
             BackupContents backup,
             RestoreTarget target,
             long timeMs,
             Function<UUID, List<Retraction>> inTier) {
-        this.isOfOldTool = state.author(Author.Role.BACKUP).map(Author::cluster).isEmpty();
+        this.repository = repository;
+        this.isOfOldTool = repository
+                .state()
+                .author(Author.Role.BACKUP)
+                .map(Author::cluster)
+                .isEmpty();
         this.catalog = backup.catalog();
         this.shared = new SharedRecords(backup);
         this.target = target;
@@ -160,12 +166,15 @@ final class RestoredRetractions {
         known.inherit(successors.rows(history), Long.MAX_VALUE);
         return known.at(timeMs).stream()
                 .map(row -> restoredPart(topic, row, known.firstSeenMs(row.getId())))
-                .filter(row -> row.getSpansCount() > 0)
+                .filter(row -> row.getSpansCount() > 0 || row.getSearch().getPartitionsCount() > 0)
                 .toList();
     }
 
     private Retraction restoredPart(TopicPlan topic, Retraction row, long seenMs) {
         Retraction.Builder part = row.toBuilder().clearSpans();
+        if (row.hasSearch() && repository.wasSearched(topic.sourceId(), RetractedSpans.idOf(row))) {
+            part.clearSearch();
+        }
         for (RetractedSpan span : row.getSpansList()) {
             if (span.getPartition() < topic.partitions().size()) {
                 LogRange range = topic.partitions().get(span.getPartition());

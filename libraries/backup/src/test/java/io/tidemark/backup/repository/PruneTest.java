@@ -3,6 +3,7 @@ package io.tidemark.backup.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.ModelLog;
@@ -13,8 +14,12 @@ import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
+import io.tidemark.v1.Retraction;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -122,5 +127,38 @@ class PruneTest {
 
     private Prune.Result prune(long beforeMs) {
         return Prune.run(Repository.open(store, null), beforeMs, Duration.ZERO);
+    }
+
+    /** As a bucket does, it shows its versions only in the response to a deletion. */
+    private ObjectStore versioned() {
+        AtomicBoolean hasDeleted = new AtomicBoolean();
+        return (ObjectStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
+                    hasDeleted.compareAndSet(false, method.getName().equals("delete"));
+                    return method.getName().equals("keepsDeletedVersions")
+                            ? hasDeleted.get()
+                            : method.invoke(store, arguments);
+                });
+    }
+
+    @Test
+    void aStoreWithVersionsConfirmsNoErasureAlsoInAPruneThatDeletesNothing() {
+        Prune.Selector erasure = new Prune.Selector() {
+            @Override
+            public List<Retraction> erasures(TopicHistory topic) {
+                return List.of(Retraction.newBuilder()
+                        .setId("a")
+                        .setErased(true)
+                        .setTimeMs(1)
+                        .build());
+            }
+        };
+        for (int prunes = 0; prunes < 4; prunes++) {
+            assertThat(Prune.run(Repository.open(versioned(), null), 0, Duration.ZERO, false, erasure)
+                            .erased()
+                            .values())
+                    .isNotEmpty()
+                    .allSatisfy(erased -> assertThat(erased.reason()).contains("versions"));
+        }
     }
 }

@@ -87,19 +87,22 @@ public final class BackupRequests {
                 .build());
     }
 
-    /** Only brokers speak for the cluster's own copies, and only a user who may erase can vouch for another. */
+    /** Only brokers speak for the cluster's own copies, and only a user who may erase can vouch for another or hurry one. */
     private void requireOwnCopy(RequestContext context, BackupStatus status, @Nullable TopicImage topic) {
         for (ErasedCopy copy : status.getCopiesList()) {
             String name = copy.getName();
-            boolean isAllowed = copy.getDismissed()
-                    ? !name.startsWith(ErasedCopies.BROKER) && !name.equals(ErasedCopies.REPLICAS)
-                    : name.startsWith(ErasedCopies.BACKUP) || name.startsWith(ErasedCopies.STANDBY);
+            boolean isOfOperator = copy.getDismissed() || copy.getHurried();
+            boolean isAllowed = copy.getHurried()
+                    ? name.equals(ErasedCopies.REPLICAS) || name.startsWith(ErasedCopies.STANDBY)
+                    : copy.getDismissed()
+                            ? !name.startsWith(ErasedCopies.BROKER) && !name.equals(ErasedCopies.REPLICAS)
+                            : name.startsWith(ErasedCopies.BACKUP) || name.startsWith(ErasedCopies.STANDBY);
             if (!isAllowed) {
                 throw RejectedRequestException.invalid(
                         "BROKERS_ONLY", "only brokers report on " + name + "; unregister one that will not return");
             } else if (copy.getDismissed() && topic == null) {
                 backend.authorizer().require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
-            } else if (copy.getDismissed() && topic != null) {
+            } else if (isOfOperator && topic != null) {
                 backend.authorizer().require(context, Permission.TOPIC_DELETE, topic.name());
             }
         }

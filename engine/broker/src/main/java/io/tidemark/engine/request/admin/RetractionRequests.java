@@ -74,7 +74,7 @@ public final class RetractionRequests {
                 break;
             }
             Retraction.Builder listed = row.toBuilder().setTopic(name);
-            Retraction shown = (request.getWithoutSpans() ? listed.clearSpans() : listed).build();
+            Retraction shown = (request.getWithoutSpans() ? listed.clearSpans().clearSearch() : listed).build();
             response.addRetractions(shown);
             bytes += shown.getSerializedSize();
         }

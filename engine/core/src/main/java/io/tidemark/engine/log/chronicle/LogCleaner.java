@@ -235,6 +235,20 @@ final class LogCleaner {
         return isSettled || outcome != ErasableLog.Outcome.CLEAN ? outcome : ErasableLog.Outcome.UNFINISHED;
     }
 
+    synchronized boolean hasTombstonesBelow(long offset) throws IOException {
+        boolean[] found = {false};
+        for (SegmentSpan span : state.view().live()) {
+            forEach(span, span.baseOffset(), at -> {
+                boolean isBelow = RecordBatch.baseOffset(at.batch()) < offset;
+                found[0] |= isBelow
+                        && !RecordBatch.isControl(at.batch())
+                        && CompactedBatches.tombstonesDueMs(at.batch()) != Long.MAX_VALUE;
+                return isBelow && !found[0];
+            });
+        }
+        return found[0];
+    }
+
     private void learn(ErasedKeys keys, LogView view, Pace pace) throws IOException {
         for (SegmentSpan span : view.live()) {
             if (keys.mayLearn(span.baseOffset(), span.endOffset())) {

@@ -8,6 +8,7 @@ import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.chronicle.files.Pace;
 import io.tidemark.engine.log.chronicle.files.SegmentGoneException;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /** Compacts a log and erases records, beside its other work. */
 record LogRewrites(ChronicleLog log, LogState state, LogCleaner cleaner, LogAppender appender) implements ErasableLog {
@@ -25,12 +26,17 @@ record LogRewrites(ChronicleLog log, LogState state, LogCleaner cleaner, LogAppe
     }
 
     @Override
-    public Outcome erase(Erasure erasure, long bytesPerSecond) throws IOException {
+    public Outcome erase(Erasure erasure, long bytesPerSecond, BooleanSupplier isHurried) throws IOException {
         try {
-            return log.noting(() -> cleaner.erase(erasure, new Pace(bytesPerSecond)));
+            return log.noting(() -> cleaner.erase(erasure, new Pace(bytesPerSecond, isHurried)));
         } catch (SegmentGoneException deleted) {
             return Outcome.UNFINISHED;
         }
+    }
+
+    @Override
+    public boolean hasTombstonesBelow(long offset) throws IOException {
+        return log.noting(() -> cleaner.hasTombstonesBelow(offset));
     }
 
     @Override

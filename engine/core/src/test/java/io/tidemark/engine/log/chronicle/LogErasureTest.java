@@ -70,10 +70,11 @@ class LogErasureTest {
 
     private void erase(long offset) throws IOException {
         Erasure erasure = new Erasure(recordAt(offset), store.log(0).logStartOffset(), 0, 0, batch -> false);
-        if (erasable().erase(erasure, Long.MAX_VALUE) == ErasableLog.Outcome.NEEDS_ROLL) {
+        if (erasable().erase(erasure, Long.MAX_VALUE, () -> false) == ErasableLog.Outcome.NEEDS_ROLL) {
             erasable().roll();
         }
-        await().pollInSameThread().until(() -> erasable().erase(erasure, Long.MAX_VALUE) == ErasableLog.Outcome.CLEAN);
+        await().pollInSameThread()
+                .until(() -> erasable().erase(erasure, Long.MAX_VALUE, () -> false) == ErasableLog.Outcome.CLEAN);
     }
 
     private List<String> files() throws IOException {
@@ -169,10 +170,19 @@ class LogErasureTest {
                 .until(() -> erasable()
                                 .erase(
                                         new Erasure(latest, 0, 0, 0, batch -> false, new ErasedKeys(latest)),
-                                        Long.MAX_VALUE)
+                                        Long.MAX_VALUE,
+                                        () -> false)
                         == ErasableLog.Outcome.CLEAN);
 
         assertThat(filesWithTheSecret()).isSubsetOf("journal");
         assertThat(store.batches(0)).extracting(RecordBatch::count).containsExactly(0, 1, 1, 0, 1);
+    }
+
+    @Test
+    void aHurriedPassIgnoresItsRateLimit() throws IOException {
+        append(SECRET.repeat(100));
+        erasable().roll();
+        await().until(() -> erasable().erase(Erasure.of(recordAt(0)), 1, () -> true) == ErasableLog.Outcome.CLEAN);
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
     }
 }

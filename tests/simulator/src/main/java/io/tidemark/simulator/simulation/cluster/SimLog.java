@@ -20,6 +20,7 @@ import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -271,7 +272,7 @@ final class SimLog implements PartitionLog, ErasableLog.Owner, ErasableLog {
     }
 
     @Override
-    public Outcome erase(Erasure erasure, long bytesPerSecond) throws IOException {
+    public Outcome erase(Erasure erasure, long bytesPerSecond, BooleanSupplier isHurried) throws IOException {
         requireUsable();
         requireSpace("erasure refused by a full disk");
         if (closed) {
@@ -282,6 +283,11 @@ final class SimLog implements PartitionLog, ErasableLog.Owner, ErasableLog {
         stored.flush();
         ((MemoryLog) stored).erase(erasure);
         return Outcome.CLEAN;
+    }
+
+    @Override
+    public boolean hasTombstonesBelow(long offset) {
+        throw new IllegalStateException("a simulated erasure names its records without a search");
     }
 
     @Override

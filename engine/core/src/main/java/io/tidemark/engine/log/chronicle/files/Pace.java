@@ -4,6 +4,7 @@ package io.tidemark.engine.log.chronicle.files;
 import io.tidemark.rate.TokenBucket;
 import java.io.InterruptedIOException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** Bounds how fast a background thread uses the disk. One thread. */
 public final class Pace {
@@ -16,7 +17,15 @@ public final class Pace {
     private final long bytesPerSecond;
     private final TokenBucket bucket = new TokenBucket();
 
+    private final BooleanSupplier isLifted;
+
     public Pace(long bytesPerSecond) {
+        this(bytesPerSecond, () -> false);
+    }
+
+    /** With a bound that another thread can lift. */
+    public Pace(long bytesPerSecond, BooleanSupplier isLifted) {
+        this.isLifted = isLifted;
         this.bytesPerSecond = bytesPerSecond;
         bucket.setRate(bytesPerSecond, 0, System.nanoTime());
     }
@@ -27,7 +36,7 @@ public final class Pace {
      * @throws InterruptedIOException if the thread is interrupted
      */
     public void used(long bytes) throws InterruptedIOException {
-        if (bytesPerSecond == Long.MAX_VALUE) {
+        if (bytesPerSecond == Long.MAX_VALUE || isLifted.getAsBoolean()) {
             return;
         }
         long nowNanos = System.nanoTime();

@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.CommandRun;
+import io.tidemark.client.Header;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.wire.ErasedCopies;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies that have matching records which the search of an erasure has not seen, and standbys that take over. */
+@Tag("ci")
+class UnseenRecordsTest {
+    private static final String YES = " --reason ticket --yes";
+    private static final String WAIT = "topic erasures t --wait --timeout 40s";
+    private static final String COMPACTED = "topic create t --partitions 1 --config cleanup.policy=compact";
+    private static final MarkerSearch SECRET = new MarkerSearch("v-secret");
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void write(Site site, String topic, String key, @Nullable String value, Header... headers) {
+        try (Producer producer = Producer.create(site.cluster.clientConfig())) {
+            producer.send(new ProducerRecord(
+                            topic,
+                            OptionalInt.of(0),
+                            OptionalLong.empty(),
+                            bytes(key),
+                            value == null ? null : bytes(value),
+                            List.of(headers)))
+                    .join();
+        }
+    }
+
+    private static List<BackupStatus> statuses(Site site) {
+        try (Admin admin = Admin.create(site.cluster.clientConfig())) {
+            return admin.describeBackups().getStatusesList();
+        }
+    }
+
+    /** It never compacts by itself. */
+    private static Site standby() {
+        return new Site(null, EmbeddedCluster.builder().nodes(1), Duration.ofHours(1));
+    }
+
+    private static void mirror(Site site, Site standby) {
+        standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
+        Site.eventually(() -> assertThat(standby.read("t")).isEqualTo(site.read("t")));
+        Site.eventually(() -> assertThat(statuses(site)).anyMatch(BackupStatus::hasMirror));
+    }
+
+    private static void compactTo(Site site, int records) {
+        site.run(0, "topic alter t --set segment.ms=200 --set min.cleanable.dirty.ratio=0.01 --yes");
+        Site.eventually(() -> assertThat(site.read("t")).hasSize(records));
+    }
+
+    private static String erase(Site site, String selection) {
+        CommandRun run = site.run("topic erase t " + selection + YES);
+        assertThat(run.out()).as(run.err()).contains("as erasure");
+        return run.out().replaceFirst("(?s).*as erasure (\\w+).*", "$1");
+    }
+
+    private static void assertGone(Site site) {
+        site.cluster.nodeIds().forEach(node -> assertThat(SECRET.filesUnder(site.cluster.dataDirectory(node)))
+                .isEmpty());
+    }
+
+    @Test
+    void aStandbyLosesTheValuesAndTombstonesThatItsSourceHadCompacted() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            Header leak = new Header("leak", bytes("4111"));
+            site.run(0, COMPACTED + " --config delete.retention.ms=2000");
+            write(site, "t", "ann", "v-secret", leak);
+            write(site, "t", "v-secret", null, leak);
+            write(site, "t", "ann", "v-kept");
+            write(site, "t", "bob", "v-secret", leak);
+            mirror(site, standby);
+            compactTo(site, 2);
+            site.run(0, "topic alter t --set min.cleanable.dirty.ratio=1 --yes");
+            site.run(3, "topic retract t --header leak=4111 --lost-values delete" + YES);
+
+            erase(site, "--header leak=4111");
+
+            site.run(0, WAIT);
+            assertGone(standby);
+            assertThat(standby.run(0, "consume t")).contains("v-kept");
+        }
+    }
+
+    @Test
+    void aReplicaThatWasDownLosesTheOlderValueOfAnErasedKey() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            site.run(0, COMPACTED + " --replication-factor 3");
+            write(site, "t", "ann", "v-secret");
+            Site.eventually(() ->
+                    assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isNotEmpty());
+            site.cluster.stop(3);
+            write(site, "t", "ann", "v-latest");
+            write(site, "t", "bob", "v-kept");
+            compactTo(site, 2);
+
+            erase(site, "--key ann");
+            site.run(3, "topic erasures t --wait --timeout 4s");
+            site.cluster.start(3);
+
+            site.run(0, WAIT);
+            assertGone(site);
+            assertThat(site.read("t")).hasSize(1);
+        }
+    }
+
+    /** The standby has only a value that the source has compacted. Returns the erasure's id. */
+    private static String eraseBehind(Site site, Site standby) {
+        site.run(0, COMPACTED);
+        write(site, "t", "ann", "v-secret");
+        mirror(site, standby);
+        standby.run(0, "mirror pause dr");
+        Site.eventually(
+                () -> assertThat(standby.run("mirror describe dr").out()).containsIgnoringCase("paused"));
+        standby.whileStopped(() -> {
+            write(site, "t", "ann", "v-latest");
+            write(site, "t", "bob", "v-kept");
+        });
+        compactTo(site, 2);
+        return erase(site, "--key ann");
+    }
+
+    @Test
+    void aStandbyThatNeverHadTheErasedRecordIsPendingUntilItCopiesAgain() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            eraseBehind(site, standby);
+            standby.run(0, "mirror resume dr");
+            Site.eventually(() -> assertThat(standby.run(0, "consume t")).contains("v-kept"));
+
+            assertThat(site.run(3, "topic erasures t --wait --timeout 6s")).containsPattern("standby-\\S+ +pending");
+            assertThat(standby.run(3, "topic erasures t")).contains("mirror resync");
+            Site.eventually(() -> assertThat(statuses(standby))
+                    .anyMatch(status ->
+                            ErasedCopies.named(status, ErasedCopies.REPLICAS).getHurried()));
+            standby.run(0, "mirror resync dr --topic t --yes");
+            standby.run(0, "topic delete t.diverged.1 --purge");
+
+            site.run(0, WAIT);
+            assertThat(standby.run(0, "consume t")).contains("v-kept").doesNotContain("v-secret");
+        }
+    }
+
+    @Test
+    void aStandbyThatFailsOverBehindTheSearchNeedsItsOwnAndThenConfirmsToTheOldSource() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            String id = eraseBehind(site, standby);
+            standby.run("mirror failover dr --yes");
+            Site.eventually(
+                    () -> assertThat(standby.run("topic erasures t").out()).contains(id));
+
+            assertThat(standby.run(3, "topic erasures t --wait --timeout 4s")).contains("--repeat " + id);
+            standby.run(0, "topic erase t --key ann --repeat " + id + YES);
+
+            site.run(0, WAIT);
+            assertGone(standby);
+        }
+    }
+
+    @Test
+    void aStandbyConfirmsAfterASwitchover() {
+        String repo = " --repo " + directory;
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            site.run(0, "topic create t --partitions 1");
+            write(site, "t", "ann", "v-secret");
+            mirror(site, standby);
+            standby.run(0, "backup run --topic t" + repo);
+            erase(site, "--key ann");
+            standby.run(0, "mirror switchover dr --yes");
+            assertThat(site.run(3, "topic erasures t")).containsPattern("standby-\\S+ +pending");
+
+            standby.run(0, "backup run --topic t" + repo);
+            standby.run(0, "backup prune --keep 30d --record --yes" + repo);
+
+            site.run(0, "topic erasures t --wait --timeout 20s");
+            assertGone(standby);
+        }
+    }
+
+    @Test
+    void aRepositoryWithDeletedRecordsIsPendingUntilItIsSearched() {
+        try (Site site = new Site(null)) {
+            String full = " --repo " + directory.resolve("full");
+            String late = " --repo " + directory.resolve("late");
+            site.run(0, "topic create t --partitions 1");
+            write(site, "t", "ann", "v-secret");
+            write(site, "t", "ann", "v-latest");
+            write(site, "t", "bob", "v-kept");
+            site.run(0, "backup run --topic t" + full);
+            long untrimmedMs = statuses(site).get(0).getRestorableUntilMs();
+            site.run(0, "topic trim t --partition 0 --before 1 --yes");
+            site.run(0, "backup run --topic t" + late);
+            String id = erase(site, "--key ann");
+            for (String repo : List.of(full, late)) {
+                site.run(0, "backup run --topic t" + repo);
+                site.run(0, "backup prune --keep 30d --record --yes" + repo);
+            }
+
+            assertThat(site.run(3, WAIT))
+                    .containsPattern("backup-\\w+ +clean")
+                    .containsPattern("backup-\\w+ +pending .*--repeat " + id);
+            site.run(0, "backup restore --rename t=early --yes --to-time " + untrimmedMs + full);
+            assertThat(site.run(3, "topic erasures early --wait --timeout 3s")).contains("--repeat " + id);
+            site.run(3, "topic erase t --key bob" + YES + full);
+            site.run(1, "topic erase t --key ann --repeat 0123" + YES + full);
+            site.run("topic erase t --key ann --repeat " + id + YES + full);
+            site.run(0, "backup run --topic t" + late);
+            site.run(0, "backup prune --keep 30d --record --yes" + late);
+
+            site.run(0, "topic erasures --wait --timeout 40s");
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+            assertGone(site);
+        }
+    }
+
+    @Test
+    void trimmedRecordsAndLettersLeaveTheDiskAndTheTier() {
+        try (Site site = new Site(directory)) {
+            site.run(0, "topic create t --partitions 1" + Site.TIERED);
+            site.run(0, "topic create t.share-dlq --partitions 1");
+            for (String topic : List.of("t", "t.share-dlq")) {
+                write(site, topic, "ann", "v-secret");
+                site.write(topic, "kept", 8);
+            }
+            Site.eventually(() -> assertThat(SECRET.filesUnder(directory)).isNotEmpty());
+            site.run(0, "topic trim t --partition 0 --before 1 --yes");
+            site.run(0, "topic trim t.share-dlq --partition 0 --before 1 --yes");
+
+            assertThat(site.run(0, "topic erase t --key ann" + YES)).contains("found no records");
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+            assertGone(site);
+            assertThat(site.read("t")).hasSize(8);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.metadata.command.BackupCommands;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Erasures;
+import io.tidemark.metadata.image.Retractions;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.Predecessors;
+import io.tidemark.mirror.sync.Receipts;
+import io.tidemark.mirror.sync.RetractionSync;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.Retraction;
+import io.tidemark.wire.ErasedCopies;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Reports to a link's source which erasures this cluster has carried out, also after it has taken over. Calls block. */
+record ErasureReporter(
+        TargetCluster target, Supplier<SourceControl> source, RetractionFollower retractions, Receipts receipts) {
+    void confirm(MirrorLink link, List<TopicImage> copies) {
+        ClusterImage image = target.image();
+        List<TopicImage> erased = withErasures(image, copies);
+        Map<UUID, ErasedCopy> reports = new TreeMap<>();
+        for (TopicImage copy : erased) {
+            ErasedCopy report = report(image, copy, link);
+            if (report.getErasedUntilMs() > 0 || !report.getReason().isEmpty()) {
+                reports.put(Uuids.of(RetractionSync.sourceId(copy)), report);
+            }
+        }
+        source.get().record(receipts.erasures(reports));
+        hurry(image, erased);
+    }
+
+    /** A report names only a time, so it must not cover an erasure that the old source has made alone. */
+    void confirmPromoted(MirrorLink link) {
+        ClusterImage image = target.image();
+        List<TopicImage> promoted = withErasures(image, Links.topicsOf(image, link));
+        if (!promoted.isEmpty()) {
+            Map<ByteString, List<Retraction>> theirs = retractions.list().stream()
+                    .filter(Retraction::getErased)
+                    .collect(Collectors.groupingBy(Retraction::getTopicId));
+            confirm(
+                    link,
+                    promoted.stream()
+                            .filter(copy -> theirs.getOrDefault(RetractionSync.sourceId(copy), List.of()).stream()
+                                    .map(row -> copy.topicId() + "/" + row.getId())
+                                    .allMatch(key -> image.rows(Retractions.TABLE)
+                                                    .containsKey(key)
+                                            || image.rows(Retractions.RETIRED).containsKey(key)))
+                            .toList());
+        }
+    }
+
+    private static List<TopicImage> withErasures(ClusterImage image, List<TopicImage> copies) {
+        return copies.stream()
+                .filter(copy -> replicas(image, copy).getErasedUntilMs() > 0 || lastMs(image, copy) > 0)
+                .toList();
+    }
+
+    /** A topic that a failback or resync has set aside copies no erasure, so it needs one of its own. */
+    private static ErasedCopy report(ClusterImage image, TopicImage copy, MirrorLink link) {
+        ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
+        for (TopicImage aside : Predecessors.setAside(image, copy.name()).toList()) {
+            long untilMs = erasedUntilMs(image, aside, link);
+            if (untilMs < report.getErasedUntilMs()) {
+                report.setErasedUntilMs(untilMs)
+                        .setReason("its topic " + aside.name()
+                                + " may have the records; on that cluster, erase them in that topic"
+                                + " and run 'tidemark topic erasures', or purge it");
+            }
+        }
+        return report.build();
+    }
+
+    /** Lifts the rate limit of the copies for which an operator waits at the source. */
+    private void hurry(ClusterImage image, List<TopicImage> copies) {
+        List<TopicImage> paced = copies.stream()
+                .filter(copy -> !replicas(image, copy).getHurried()
+                        && replicas(image, copy).getErasedUntilMs() < lastMs(image, copy))
+                .toList();
+        Set<ByteString> awaited = paced.isEmpty()
+                ? Set.of()
+                : source.get().backups().stream()
+                        .filter(status ->
+                                ErasedCopies.named(status, receipts.copyName()).getHurried())
+                        .map(BackupStatus::getTopicId)
+                        .collect(Collectors.toSet());
+        ErasedCopy hurried = ErasedCopy.newBuilder()
+                .setName(ErasedCopies.REPLICAS)
+                .setHurried(true)
+                .build();
+        List<BackupCommands.Result> results = paced.stream()
+                .filter(copy -> awaited.contains(RetractionSync.sourceId(copy)))
+                .map(copy -> BackupCommands.Result.of(copy.topicId(), hurried))
+                .toList();
+        Tasks.chunks(results, TopicFollower.CHUNK)
+                .forEach(chunk -> target.submit(new BackupCommands.RecordBackups(chunk)));
+    }
+
+    private static long lastMs(ClusterImage image, TopicImage topic) {
+        return Erasures.lastMs(Erasures.of(image, topic.topicId()));
+    }
+
+    private static ErasedCopy replicas(ClusterImage image, TopicImage topic) {
+        return ErasedCopies.named(status(image, topic), ErasedCopies.REPLICAS);
+    }
+
+    private static long erasedUntilMs(ClusterImage image, TopicImage topic, MirrorLink link) {
+        return ErasedCopies.erasedUntilMs(status(image, topic), link.getSourceClusterId());
+    }
+
+    private static BackupStatus status(ClusterImage image, TopicImage topic) {
+        return image.rows(BackupCommands.TABLE).getOrDefault(topic.topicId(), BackupStatus.getDefaultInstance());
+    }
+}
