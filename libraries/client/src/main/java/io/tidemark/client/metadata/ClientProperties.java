@@ -2,6 +2,7 @@
 package io.tidemark.client.metadata;
 
 import io.tidemark.text.TextFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -21,6 +22,8 @@ public final class ClientProperties {
             ClientKeys.SASL_TOKEN_FILE.name(),
             KafkaCredentials.KEYTAB);
 
+    private static final List<String> KAFKA_STORES = List.of("ssl.truststore.location", "ssl.keystore.location");
+
     /** Kafka's settings that have the looks of a stray secret: no dot, or often no value. */
     private static final List<String> NO_SECRETS =
             List.of("retries", "interceptor.classes", "metric.reporters", "partitioner.class");
@@ -35,6 +38,7 @@ public final class ClientProperties {
     public static SortedMap<String, String> read(Path file) throws IOException {
         SortedMap<String, String> settings = TextFiles.readProperties(file);
         try {
+            KAFKA_STORES.forEach(key -> settings.computeIfPresent(key, (name, value) -> locateStore(file, value)));
             KafkaCredentials.translate(settings);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
@@ -61,6 +65,12 @@ public final class ClientProperties {
                         ClientKeys.SETTINGS.named(entry.getKey()) == null && !NO_SECRETS.contains(entry.getKey()))
                 .anyMatch(entry -> entry.getValue().matches("=?")
                         || (isSuspect && !entry.getKey().contains(".")));
+    }
+
+    /** Kafka's tools start a relative path at the working directory. A store beside the file takes precedence. */
+    private static String locateStore(Path file, String value) {
+        File asInKafka = new File(value);
+        return asInKafka.isFile() && !Files.exists(Path.of(resolve(file, value))) ? asInKafka.getAbsolutePath() : value;
     }
 
     private static String resolve(Path file, String value) {

@@ -6,6 +6,7 @@ import io.tidemark.text.KeytabEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the address and security settings of a {@code client.properties} file for Kafka's Java tools or librdkafka into ours. */
@@ -24,10 +25,26 @@ final class KafkaCredentials {
     private static final List<String> IMPLIED =
             List.of("ssl.truststore.type", "ssl.keystore.type", "ssl.protocol", "ssl.client.auth");
 
+    /** Kafka's and librdkafka's settings whose value is PEM text, each with ours for a file. */
+    private static final Map<String, String> INLINE = new TreeMap<>(Map.of(
+            "ssl.truststore.certificates", ClientKeys.SSL_CA.name(),
+            "ssl.ca.pem", ClientKeys.SSL_CA.name(),
+            "ssl.keystore.certificate.chain", ClientKeys.SSL_CERTIFICATE.name(),
+            "ssl.certificate.pem", ClientKeys.SSL_CERTIFICATE.name(),
+            "ssl.keystore.key", ClientKeys.SSL_KEY.name(),
+            "ssl.key.pem", ClientKeys.SSL_KEY.name()));
+
     private KafkaCredentials() {}
 
     /** Throws {@link IllegalArgumentException} with a message that quotes no value. */
     static void translate(Map<String, String> settings) {
+        INLINE.forEach((name, instead) -> {
+            String text = settings.remove(name);
+            if (text != null && !text.isEmpty()) {
+                throw new IllegalArgumentException(name + " is not supported, because certificates and keys are read"
+                        + " from files; save its text as a PEM file, and name it in " + instead);
+            }
+        });
         put(settings, ClientKeys.SSL_CA.name(), "ssl.truststore.location", settings.remove("ssl.truststore.location"));
         put(
                 settings,

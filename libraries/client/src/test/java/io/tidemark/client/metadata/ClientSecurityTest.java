@@ -118,6 +118,38 @@ class ClientSecurityTest {
                         "changeit"));
     }
 
+    @Test
+    void aStoreThatIsNotBesideTheFileIsFoundWhereKafkaLooks(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("c.properties"), "ssl.truststore.location=pom.xml\nssl.key.location=pom.xml\n");
+        Path beside = directory.resolve("pom.xml");
+
+        assertThat(ClientProperties.read(file))
+                .containsEntry(
+                        "ssl.ca.location", Path.of("pom.xml").toAbsolutePath().toString())
+                .containsEntry("ssl.key.location", beside.toString());
+        Files.createFile(beside);
+        assertThat(ClientProperties.read(file)).containsEntry("ssl.ca.location", beside.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ssl.truststore.certificates, ssl.ca.location",
+        "ssl.ca.pem, ssl.ca.location",
+        "ssl.keystore.certificate.chain, ssl.certificate.location",
+        "ssl.certificate.pem, ssl.certificate.location",
+        "ssl.keystore.key, ssl.key.location",
+        "ssl.key.pem, ssl.key.location"
+    })
+    void inlinePemIsRefusedWithTheSettingToUse(String name, String instead, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("c.properties"), name + "=-----BEGIN hunter2\nhunter2\n");
+
+        assertThatThrownBy(() -> ClientProperties.read(file))
+                .hasMessageContainingAll(name, "name it in " + instead)
+                .hasMessageNotContaining("hunter2");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
