@@ -10,6 +10,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.diagnostics.DoctorReport;
 import io.tidemark.diagnostics.Finding;
+import io.tidemark.diagnostics.FindingCode;
 import io.tidemark.diagnostics.Severity;
 import io.tidemark.diagnostics.TopicSafety;
 import java.time.Duration;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "doctor",
         description =
                 "Check topics, backups, producers, the quorum, and the brokers' clocks and disks, and report which failures they"
-                        + " tolerate. Exits with 3 if there is an error; warnings alone exit with 0.",
+                        + " tolerate. Exits with 3 if there is an error, such as no backup at all; warnings alone exit with 0.",
         footer = {"", "Examples:", "  tidemark doctor", "  tidemark doctor orders -o json"})
 public final class DoctorCommand implements Callable<Integer> {
     private final Session session;
@@ -50,6 +51,9 @@ public final class DoctorCommand implements Callable<Integer> {
             description = "List every finding and topic instead of summarizing repeated ones. JSON is always complete.")
     private boolean all;
 
+    @Option(names = "--allow-no-backup", description = "Do not count it as an error that no topic has a recent backup.")
+    private boolean allowsNoBackup;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -67,11 +71,16 @@ public final class DoctorCommand implements Callable<Integer> {
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             report = new Diagnostics(admin).report(names, Duration.ofMillis(backupMaxAgeMs));
         }
-        List<Finding> findings = report.findings();
+        List<Finding> findings = report.findings().stream()
+                .filter(finding -> !allowsNoBackup || finding.code() != FindingCode.CLUSTER_NOT_BACKED_UP)
+                .toList();
         if (output.isJson()) {
             session.terminal().json(new Report(Findings.entries(findings), report.stale(), report.topics()));
         } else {
-            DoctorText text = new DoctorText(session.terminal(), report, all);
+            DoctorText text = new DoctorText(
+                    session.terminal(),
+                    new DoctorReport(report.timeMs(), report.stale(), findings, report.topics()),
+                    all);
             text.printFindings();
             if (names.isEmpty()) {
                 text.printOverview();

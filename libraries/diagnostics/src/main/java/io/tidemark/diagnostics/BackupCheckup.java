@@ -117,6 +117,10 @@ final class BackupCheckup {
                 : Optional.empty();
     }
 
+    boolean isSupported() {
+        return backups.getSupported();
+    }
+
     boolean isRecent(TopicDescription topic) {
         return isRecent(status(topic).getRestorableUntilMs());
     }

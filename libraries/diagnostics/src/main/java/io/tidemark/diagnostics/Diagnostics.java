@@ -79,12 +79,7 @@ public final class Diagnostics {
     public DoctorReport report(List<String> topics, Duration backupMaxAge) {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();
-        List<Finding> findings = new ArrayList<>(QuorumCheckup.run(
-                quorum.voters().size(), quorum.voters().size() - quorum.live().size()));
-        findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
-        findings.addAll(quorum.cutOff(cluster, admin::lacksController));
-        findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
-        findings.addAll(BrokerCheckup.run(admin, cluster, topics));
+        List<Finding> findings = nodes(quorum, cluster, topics);
         BrokerSites layout = BrokerSites.of(cluster);
         DescribeBackupsResponse recorded = admin.describeBackups();
         long nowMs = recorded.getWallTimeMs() > 0 ? recorded.getWallTimeMs() : System.currentTimeMillis();
@@ -136,7 +131,18 @@ public final class Diagnostics {
                         nowMs))
                 .map(checklist -> twoSites.map(checklist::answer).orElseGet(checklist::answer))
                 .toList();
-        return new DoctorReport(nowMs, quorum.isDown(), SiteHealth.summarize(findings, cluster, described), safety);
+        List<Finding> judged = new RecoveryCheckup(backups, sites.hasMirrors(), cluster).summarize(findings, all);
+        return new DoctorReport(nowMs, quorum.isDown(), SiteHealth.summarize(judged, cluster, described), safety);
+    }
+
+    private List<Finding> nodes(QuorumHealth quorum, DescribeClusterResponse cluster, List<String> topics) {
+        List<Finding> findings = new ArrayList<>(QuorumCheckup.run(
+                quorum.voters().size(), quorum.voters().size() - quorum.live().size()));
+        findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
+        findings.addAll(quorum.cutOff(cluster, admin::lacksController));
+        findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
+        findings.addAll(BrokerCheckup.run(admin, cluster, topics));
+        return findings;
     }
 
     private List<Finding> coordinators(List<TopicDescription> described, boolean isAll, long nowMs) {

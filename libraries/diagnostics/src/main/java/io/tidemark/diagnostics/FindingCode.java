@@ -47,6 +47,10 @@ public enum FindingCode {
     TOPIC_WRITTEN_WITHOUT_ACKS_ALL(Severity.WARNING),
     /** Which failures a topic tolerates. */
     TOPIC_FAULT_TOLERANCE(Severity.INFO),
+    /** No topic has a recent backup, in a cluster that other machines can reach. */
+    CLUSTER_NOT_BACKED_UP(Severity.ERROR),
+    /** No other cluster mirrors this one, so a lost site has to be restored from the backup. */
+    CLUSTER_NOT_MIRRORED(Severity.INFO),
     /** No backup of a topic is recorded, or the last one is too old. */
     TOPIC_NO_RECENT_BACKUP(Severity.WARNING),
     /** The time up to which a topic is backed up. */
@@ -61,7 +65,7 @@ public enum FindingCode {
     TOPIC_RESTORE_UNFINISHED(Severity.WARNING),
     /** A topic accepts writes while its retention and compaction are on hold. */
     TOPIC_CLEANUP_HELD(Severity.WARNING),
-    /** No other cluster has reported that it mirrors a topic. */
+    /** No other cluster has reported that it mirrors a topic, which either lacks a recent backup or is in a cluster with mirrors. */
     TOPIC_NOT_MIRRORED(Severity.WARNING),
     /** A topic's mirror is not copying, or is more than five minutes behind. */
     TOPIC_MIRROR_BEHIND(Severity.WARNING),

@@ -67,6 +67,25 @@ final class SiteCheckup {
         }
     }
 
+    /** Whether the cluster is or was the source or target of a link. */
+    boolean hasMirrors() {
+        return !receipts.isEmpty() || !links.isEmpty();
+    }
+
+    /** Whether a failback, resync or restore has set the topic aside, for its owner to review. */
+    static boolean isSetAside(TopicDescription topic) {
+        return isDiverged(topic) || isDiscarded(topic);
+    }
+
+    private static boolean isDiverged(TopicDescription topic) {
+        return topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER);
+    }
+
+    private static boolean isDiscarded(TopicDescription topic) {
+        return topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY
+                && ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus());
+    }
+
     List<Finding> run(TopicDescription topic, BrokerSites sites) {
         if (!recorded.getSupported() || ReservedNames.isInternalTopic(topic.getName())) {
             return List.of();
@@ -112,15 +131,14 @@ final class SiteCheckup {
 
     private Finding asSource(TopicDescription topic, String here) {
         // Its last receipt predates the failover, and so the records that only this topic has.
-        if (topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER)) {
+        if (isDiverged(topic)) {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),
                     "is a diverged topic of a failback or resync, and may have the only copy of its last records",
                     "copy the records that you need, then delete the topic");
         }
-        if (topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY
-                && ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus())) {
+        if (isDiscarded(topic)) {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),
