@@ -14,6 +14,7 @@ backup:
   enabled: true
   repository: /backup/main
   claim: backup
+  passphraseSecret: passphrase
   envSecret: backup
   serviceAccount: backup
   drill: {enabled: true}

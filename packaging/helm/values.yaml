@@ -115,7 +115,10 @@ backup:
   repository: ""
   # A PersistentVolumeClaim to mount at /backup.
   claim: ""
-  # A Secret of environment variables: the store's credentials and TIDEMARK_BACKUP_PASSPHRASE.
+  # A Secret whose key "passphrase" encrypts a new repository. Keep a copy away from the site.
+  # With TLS, the backup then includes the users and quotas too.
+  passphraseSecret: ""
+  # A Secret of environment variables with the store's credentials.
   envSecret: ""
   serviceAccount: ""
   # Further arguments of "backup run".

@@ -54,6 +54,16 @@ volumeMounts:
   {{- end }}
 {{- end }}
 
+{{/* The environment of the backup and its jobs, as a JSON list. A pod waits for the Secret, and never backs up unencrypted. */}}
+{{- define "tidemark.backupEnv" -}}
+{{- $env := list -}}
+{{- with .Values.backup.passphraseSecret -}}
+  {{- $source := dict "secretKeyRef" (dict "name" . "key" "passphrase") -}}
+  {{- $env = list (dict "name" "TIDEMARK_BACKUP_PASSPHRASE" "valueFrom" $source) -}}
+{{- end -}}
+{{ toJson $env }}
+{{- end }}
+
 {{/* The Secrets are optional because Argo CD runs upgrade hooks before the first installation too. */}}
 {{- define "tidemark.toolVolumes" -}}
 - {name: tmp, emptyDir: {}}

@@ -56,7 +56,7 @@ spec:
               envFrom:
                 - secretRef: {name: {{ quote . }}}
               {{- end }}
-              {{- include "tidemark.tool" (list $ list) | nindent 14 }}
+              {{- include "tidemark.tool" (list $ (include "tidemark.backupEnv" $ | fromJsonArray)) | nindent 14 }}
                 {{- if $backup.claim }}
                 - {name: backup, mountPath: /backup}
                 {{- end }}

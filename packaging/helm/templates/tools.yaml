@@ -2,6 +2,12 @@
 {{- $commands := dict }}
 {{- if $backup.enabled }}
   {{- $run := list "backup" "run" "--follow" "--repo" $backup.repository "--metrics" "0.0.0.0:9400" }}
+  {{- if and $backup.passphraseSecret (include "tidemark.tls" .) }}
+    {{- /* An option must not be given twice. */}}
+    {{- range list "--include-users" "--include-quotas" }}
+      {{- if not (has . $backup.arguments) }}{{ $run = append $run . }}{{ end }}
+    {{- end }}
+  {{- end }}
   {{- $_ := set $commands "backup" (concat $run $backup.arguments) }}
 {{- end }}
 {{- if .Values.console.enabled }}
@@ -14,6 +20,7 @@
 {{- range $name, $command := $commands }}
 {{- $labels := include "tidemark.labels" (list $ $name) | fromYaml }}
 {{- $own := eq $name "backup" | ternary $backup $.Values.console }}
+{{- $env := eq $name "backup" | ternary (include "tidemark.backupEnv" $ | fromJsonArray) list }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -46,7 +53,7 @@ spec:
           envFrom:
             - secretRef: {name: {{ quote . }}}
           {{- end }}
-          {{- include "tidemark.tool" (list $ list) | nindent 10 }}
+          {{- include "tidemark.tool" (list $ $env) | nindent 10 }}
             {{- if $own.claim }}
             - {name: backup, mountPath: /backup}
             {{- end }}

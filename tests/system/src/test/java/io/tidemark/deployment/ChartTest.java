@@ -184,6 +184,31 @@ class ChartTest {
     }
 
     @Test
+    void theManualsValuesScheduleAnEncryptedBackupWithUsers(@TempDir Path directory) throws Exception {
+        String values = Files.writeString(
+                        directory.resolve("values.yaml"), Manual.example("scheduled-jobs.md", "passphraseSecret: "))
+                .toString();
+        String passphrase = "{\"secretKeyRef\":{\"key\":\"passphrase\",\"name\":\"backup-passphrase\"}}";
+
+        assertThat(render(
+                        "tools",
+                        "--values",
+                        values,
+                        "--set",
+                        "console.enabled=true,backup.arguments={--include-users}"))
+                .containsOnlyOnce(passphrase)
+                .containsOnlyOnce("--include-users")
+                .contains("--include-quotas");
+        assertThat(render("tools", "--values", values)).contains("--include-users");
+        assertThat(render("tools", "--values", values, "--set", "tls.enabled=false"))
+                .contains(passphrase)
+                .doesNotContain("--include-users");
+        assertThat(render("schedules", "--values", values).split("kind: CronJob", -1))
+                .filteredOn(job -> job.contains(passphrase))
+                .hasSize(2);
+    }
+
+    @Test
     void theJobsCanBeEnabledOnTheReusedValuesOfTheReleasedChart() throws Exception {
         String enabled = "backup.enabled=true,backup.repository=s3://b,backup.drill.enabled=true"
                 + ",backup.prune.enabled=true,backup.prune.keep=30d";
