@@ -14,6 +14,8 @@ import io.tidemark.cli.drill.DrillCommand;
 import io.tidemark.cli.features.FeaturesCommand;
 import io.tidemark.cli.group.GroupCommand;
 import io.tidemark.cli.health.DoctorCommand;
+import io.tidemark.cli.install.ClusterInit;
+import io.tidemark.cli.install.ClusterInstall;
 import io.tidemark.cli.log.LogCommand;
 import io.tidemark.cli.mirror.MirrorCommand;
 import io.tidemark.cli.partition.PartitionCommand;
@@ -86,7 +88,9 @@ final class TidemarkCommand {
         Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
         commands.put("demo", () -> new DemoCommand(session));
         commands.put(DevCommand.NAME, () -> new DevCommand(session));
-        commands.put("cluster", () -> ClusterCommand.commandLine(session));
+        commands.put("cluster", () -> ClusterCommand.commandLine(session)
+                .addSubcommand(new ClusterInit(session, System.getenv()))
+                .addSubcommand(new ClusterInstall(session)));
         commands.put("topic", () -> TopicCommand.commandLine(watched));
         commands.put("broker", () -> BrokerCommand.commandLine(watched));
         commands.put("balancer", () -> BalancerCommand.commandLine(watched));

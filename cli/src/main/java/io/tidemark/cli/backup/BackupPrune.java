@@ -15,11 +15,11 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.TimeArgument;
+import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.repair.ErasurePlan;
-import io.tidemark.text.Durations;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RestoreDrillResult;
 import java.time.Duration;
@@ -102,7 +102,7 @@ final class BackupPrune implements Callable<Integer> {
     @Override
     public Integer call() {
         ToLongFunction<Catalog> cutoffMs = cutoffMs();
-        Duration gracePeriod = Duration.ofMillis(durationMs("--grace", grace));
+        Duration gracePeriod = Duration.ofMillis(Units.historyMs("--grace", grace));
         try (ObjectStore store = repository.openStore(session.terminal())) {
             Repository opened = Repository.open(store, repository.passphrase());
             long beforeMs = cutoffMs.applyAsLong(opened.catalog());
@@ -164,7 +164,7 @@ final class BackupPrune implements Callable<Integer> {
 
     private ToLongFunction<Catalog> cutoffMs() {
         if (cutoff.keep != null) {
-            long keepMs = durationMs("--keep", cutoff.keep);
+            long keepMs = Units.historyMs("--keep", cutoff.keep);
             return catalog -> nowMs(catalog) - keepMs;
         }
         try {
@@ -173,20 +173,6 @@ final class BackupPrune implements Callable<Integer> {
             return catalog -> TimeArgument.parse(before, nowMs(catalog));
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--before: " + e.getMessage());
-        }
-    }
-
-    /** Guessing the unit of "30", or reading "6M" as minutes, would delete backups. */
-    private static long durationMs(String option, String text) {
-        String duration = text.strip();
-        if (!duration.equals("0") && duration.matches("-.*|.*[\\d.]|[\\d.\\s]+M")) {
-            throw CommandException.usage(
-                    option + " " + text + " is negative or has no clear unit; write it as 30d, 12h or 90m");
-        }
-        try {
-            return Durations.parseMillis(duration, 1);
-        } catch (IllegalArgumentException e) {
-            throw CommandException.usage(option + ": " + e.getMessage());
         }
     }
 

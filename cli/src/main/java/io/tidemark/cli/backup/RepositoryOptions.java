@@ -4,16 +4,21 @@ package io.tidemark.cli.backup;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStores;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Profile;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Which repository a command uses. The passphrase is never an argument, since other users can list those. */
 public final class RepositoryOptions {
-    private static final String PASSPHRASE_VARIABLE = "TIDEMARK_BACKUP_PASSPHRASE";
+    /** The environment variable with the passphrase. */
+    public static final String PASSPHRASE_VARIABLE = "TIDEMARK_BACKUP_PASSPHRASE";
 
     @Option(
             names = "--repo",
@@ -26,8 +31,11 @@ public final class RepositoryOptions {
             names = "--passphrase-file",
             paramLabel = "FILE",
             description = "A file with the passphrase of an encrypted repository, on one line. Default: the value of $$"
-                    + PASSPHRASE_VARIABLE + ".")
+                    + PASSPHRASE_VARIABLE + ", otherwise that of the --profile for its own repository.")
     private @Nullable Path passphraseFile;
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     /** Cached because the file may be a pipe, which can be read only once. */
     private @Nullable String passphrase;
@@ -53,7 +61,28 @@ public final class RepositoryOptions {
         if (passphrase == null) {
             passphrase = passphraseFile == null ? fromEnvironment() : fromFile(passphraseFile);
         }
+        if (passphrase == null) {
+            passphrase = fromProfile();
+        }
         return passphrase;
+    }
+
+    /** Another repository must not be encrypted with it by surprise. */
+    private @Nullable String fromProfile() {
+        String name = spec == null ? null : spec.commandLine().getParseResult().matchedOptionValue("--profile", null);
+        if (name == null) {
+            return null;
+        }
+        Profile profile = Profile.named(name, System.getenv());
+        return Files.exists(profile.repositoryFile())
+                        && withoutOptions(fromFile(profile.repositoryFile())).equals(withoutOptions(location))
+                ? fromFile(profile.passphraseFile())
+                : null;
+    }
+
+    /** A location without the options of its URI, and without a final slash. */
+    public static String withoutOptions(String location) {
+        return location.replaceFirst("(?s)/*(\\?.*)?$", "");
     }
 
     private static @Nullable String fromEnvironment() {
@@ -65,7 +94,8 @@ public final class RepositoryOptions {
         return value == null ? null : oneLine(value, PASSPHRASE_VARIABLE);
     }
 
-    static String fromFile(Path file) {
+    /** The only line of a file, without surrounding white space. */
+    public static String fromFile(Path file) {
         try {
             return oneLine(TextFiles.read(file), file.toString());
         } catch (IOException e) {

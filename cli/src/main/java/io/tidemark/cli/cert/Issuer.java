@@ -15,11 +15,12 @@ import java.util.function.BiFunction;
 import picocli.CommandLine.Option;
 
 /** Signs with an authority that is stored in files, for the lifetime given on the command line. */
-final class Issuer {
+public final class Issuer {
     @Option(names = "--days", paramLabel = "N", description = "Lifetime, at most that of the authority. Default: 365.")
     private int days = Validity.DEFAULT_DAYS;
 
-    CertifiedKey issue(
+    /** Returns the new key and certificate, and writes nothing. */
+    public CertifiedKey issue(
             Path caFile,
             Path keyFile,
             Terminal terminal,

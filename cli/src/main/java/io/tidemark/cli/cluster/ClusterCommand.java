@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 /** {@code tidemark cluster}: a cluster on this machine, for trying things out. */
 @Command(
         name = "cluster",
-        description = "Run a local cluster with one process per node, or check the health of any cluster.",
+        description = "Run a local cluster, install one on hosts, or check the health of any cluster.",
         footer = {
             "",
             "Examples:",

@@ -6,10 +6,11 @@ import java.util.Base64;
 import java.util.UUID;
 
 /** Makes cluster ids: random, 22 characters, safe in file names and properties. */
-final class ClusterIds {
+public final class ClusterIds {
     private ClusterIds() {}
 
-    static String random() {
+    /** A new id. */
+    public static String random() {
         String text;
         do {
             UUID id = UUID.randomUUID();

@@ -6,31 +6,31 @@ import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.pki.CertificateDirectory;
 import io.tidemark.pki.ClusterAuthorities;
-import io.tidemark.pki.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** The certificates of a secured local cluster, and the administrator's settings for each kind of client. */
 record LocalSecurity(ClusterLayout layout) {
     /** Absolute paths, as {@code cluster status} reports them. */
     record Locations(String certificates, String ca, String clientConfig, String kafkaConfig, String kcatConfig) {}
 
+    private AdminFiles admin() {
+        return new AdminFiles(layout.directory());
+    }
+
     private CertificateDirectory certificates() {
-        return new CertificateDirectory(layout.directory().resolve("certs"));
+        return admin().certificates();
     }
 
     Locations locations() {
         return new Locations(
                 certificates().path().toString(),
                 certificates().nodeCa().toString(),
-                layout.directory().resolve("client.properties").toString(),
-                layout.directory().resolve("kafka.properties").toString(),
-                layout.directory().resolve("kcat.conf").toString());
+                admin().client().toString(),
+                admin().kafka().toString(),
+                admin().kcat().toString());
     }
 
     /** Fails if creating the cluster would overwrite the user's keys or credentials. */
@@ -51,24 +51,7 @@ record LocalSecurity(ClusterLayout layout) {
     /** Writes the certificates and client settings. */
     void create() throws IOException {
         ClusterAuthorities.createLocal(certificates().path(), layout.nodes().size());
-        Locations files = locations();
-        Map<String, String> client = certificates().clientSettings(CertificateDirectory.ADMIN);
-        Map<String, String> kafka = certificates().kafkaSettings(CertificateDirectory.ADMIN);
-        Map<String, String> kcat = new TreeMap<>(client);
-        client.put("bootstrap.servers", layout.bootstrap());
-        String kafkaBootstrap = layout.kafkaBootstrap();
-        if (kafkaBootstrap != null) {
-            kafka.put("bootstrap.servers", kafkaBootstrap);
-            kcat.put("bootstrap.servers", kafkaBootstrap);
-        }
-        PrivateFiles.write(Path.of(files.clientConfig), PropertiesText.of(client));
-        PrivateFiles.write(Path.of(files.kafkaConfig), PropertiesText.of(kafka));
-        // kcat's format has no escapes.
-        PrivateFiles.write(
-                Path.of(files.kcatConfig),
-                kcat.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + each.getValue() + "\n")
-                        .collect(Collectors.joining()));
+        admin().write(layout.bootstrap(), layout.kafkaBootstrap(), false);
     }
 
     void print(Terminal terminal) {

@@ -19,8 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The settings that {@code cluster start --set} saves in the configuration of every node. */
-record NodeSettings(Map<String, String> values) {
+/**
+ * The settings that {@code --set} saves in the configuration of every node.
+ *
+ * @param values by name
+ */
+public record NodeSettings(Map<String, String> values) {
     /** These differ between nodes, or the cluster's directory depends on them. */
     private static final Set<String> LAYOUT = Set.of(
             "advertised.listeners",
@@ -37,13 +41,18 @@ record NodeSettings(Map<String, String> values) {
             "node.id",
             "process.roles");
 
+    /** Whether a setting places a node in its cluster, so that {@code --set} cannot change it. */
+    public static boolean isOfLayout(String name) {
+        return LAYOUT.contains(name);
+    }
+
     /** Returns the text of a node's configuration with these settings. An invalid result is a usage error. */
     String applyTo(String config) throws IOException {
         if (values.isEmpty()) {
             return config;
         }
         for (String name : values.keySet()) {
-            if (LAYOUT.contains(name)) {
+            if (isOfLayout(name)) {
                 throw CommandException.usage("--set cannot change " + name + ", which is part of the cluster's layout:"
                         + " use --base-port, --kafka-port or --dir, or edit each node's node.properties");
             }
@@ -87,7 +96,8 @@ record NodeSettings(Map<String, String> values) {
         }
     }
 
-    private static Map<String, String> parse(String config) throws IOException {
+    /** The entries in the text of a configuration. */
+    public static Map<String, String> parse(String config) throws IOException {
         Properties properties = new Properties();
         try {
             properties.load(new StringReader(config));

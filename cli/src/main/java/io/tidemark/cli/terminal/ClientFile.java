@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /** A file of client settings. As with Kafka's tools, it may hold the settings of other programs too. */
 final class ClientFile {
-    private static final String SUFFIX = ".properties";
     private static final int PROFILES_SHOWN_MAX = 50;
     private static final Pattern WELL_FORMED = Pattern.compile("retries|[a-z][a-z0-9]*(\\.[a-z0-9_-]+)+");
     private static final Pattern OF_REGISTRY = Pattern.compile("schema\\.registry\\..*");
@@ -59,19 +58,10 @@ final class ClientFile {
 
     /** The file of a named cluster. */
     static Path ofProfile(String name, Map<String, String> environment) {
-        String configured = environment.getOrDefault("XDG_CONFIG_HOME", "");
-        String home = environment.getOrDefault("HOME", "");
-        Path base = configured.isEmpty()
-                ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, ".config")
-                : Path.of(configured);
-        Path directory = base.resolve("tidemark").resolve("profiles");
-        if (!name.matches("\\w[\\w.-]{0,99}")) {
-            throw CommandException.usage("--profile must be a name of letters, digits, '.', '_' and '-', not \"" + name
-                    + "\"; for a path, use --client-config-file");
-        }
-        Path file = directory.resolve(name + SUFFIX);
+        Profile profile = Profile.named(name, environment);
+        Path file = profile.clientFile();
         if (Files.notExists(file)) {
-            List<String> others = profiles(directory);
+            List<String> others = profiles(profile.parent());
             throw CommandException.usage("there is no profile " + name + "; write bootstrap.servers=HOST:PORT to "
                     + file + (others.isEmpty() ? "" : ", or use one of " + String.join(", ", others)));
         }
@@ -81,8 +71,10 @@ final class ClientFile {
     private static List<String> profiles(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.endsWith(SUFFIX))
-                    .map(name -> name.substring(0, name.length() - SUFFIX.length()))
+                    .map(name -> name.endsWith(Profile.SUFFIX)
+                            ? name.substring(0, name.length() - Profile.SUFFIX.length())
+                            : name)
+                    .filter(name -> Files.exists(new Profile(directory, name).clientFile()))
                     .sorted()
                     .limit(PROFILES_SHOWN_MAX)
                     .toList();

@@ -43,9 +43,8 @@ public final class ClusterOptions {
     @Option(
             names = "--profile",
             paramLabel = "NAME",
-            description =
-                    "A named cluster: the client settings in ~/.config/tidemark/profiles/NAME.properties, with its"
-                            + " bootstrap.servers.")
+            description = "A named cluster: one of 'tidemark cluster init', or the client settings in"
+                    + " ~/.config/tidemark/profiles/NAME.properties, with its bootstrap.servers.")
     private @Nullable String profile;
 
     /** Cached because the file may be a pipe, which can be read only once. */

@@ -43,6 +43,20 @@ public final class Units {
         }
     }
 
+    /** A backup's history in milliseconds. Guessing the unit of "30", or reading "6M" as minutes, would delete backups. */
+    public static long historyMs(String option, String text) {
+        String duration = text.strip();
+        if (!duration.equals("0") && duration.matches("-.*|.*[\\d.]|[\\d.\\s]+M")) {
+            throw CommandException.usage(
+                    option + " " + text + " is negative or has no clear unit; write it as 30d, 12h or 90m");
+        }
+        try {
+            return Durations.parseMillis(duration, 1);
+        } catch (IllegalArgumentException e) {
+            throw CommandException.usage(option + ": " + e.getMessage());
+        }
+    }
+
     private static long converted(LongSupplier parser) {
         try {
             return parser.getAsLong();

@@ -3,6 +3,7 @@ package io.tidemark.pki;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -16,15 +17,20 @@ public final class PrivateFiles {
 
     /** Atomically creates or replaces a file with mode 0600, and fsyncs it. A replaced file keeps its owner. */
     public static void write(Path file, String text) throws IOException {
-        write(file, text, "rw-------");
+        write(file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Like {@link #write(Path, String)}, for bytes. */
+    public static void write(Path file, byte[] content) throws IOException {
+        write(file, content, "rw-------");
     }
 
     /** Like {@link #write(Path, String)} with mode 0644, for certificates. */
-    static void writePublic(Path file, String text) throws IOException {
-        write(file, text, "rw-r--r--");
+    public static void writePublic(Path file, String text) throws IOException {
+        write(file, text.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
     }
 
-    private static void write(Path file, String text, String permissions) throws IOException {
+    private static void write(Path file, byte[] content, String permissions) throws IOException {
         Path directory = Objects.requireNonNull(file.toAbsolutePath().getParent(), "the root is not a file");
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory);
@@ -34,7 +40,7 @@ public final class PrivateFiles {
         // The JDK creates temporary files with mode 0600, whatever the umask.
         Path temporary = Files.createTempFile(directory, ".", ".tmp");
         try {
-            Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
             if (isPosix) {
                 Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(permissions));
                 if (Files.exists(file)) {

@@ -8,72 +8,115 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the installation page's own commands on three hosts. Only sudo and systemctl are stand-ins; see {@code hosts.sh}. */
-@Tag("full")
+/** Runs the installation page's own commands on several hosts. Only systemctl is a stand-in; see {@code hosts.sh}. */
 class InstallationTest {
     private static final List<String> ADDRESSES =
             List.of("node1.example.net:9092", "node2.example.net:9092", "node3.example.net:9092");
+    private static final String PROFILE = ".config/tidemark/profiles/prod/";
+
+    /** All nodes and commands share as few as two cores. */
+    private static final String PATIENCE = " --set broker.session.timeout.ms=6000 --set broker.stall.timeout.ms=15000"
+            + " --set quorum.election.timeout.min.ms=1500 --set quorum.election.timeout.max.ms=3000";
 
     @Test
-    void theInstalledClusterServesBothProtocolsWhileAHostIsCutOff(@TempDir Path directory) throws Exception {
-        // The service user starts commands in this directory.
-        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
-        try (Sandbox sandbox = Sandbox.forHosts("installation", directory)) {
-            install(sandbox);
-            assertThat(sandbox.run("for n in 1 2 3; do on $n pgrep --ns $(cat /run/hosts/$n) --nslist net"
-                            + " --uid tidemark --count java; done"))
-                    .isEqualTo("1\n1\n1");
-            assertThat(on(sandbox, 2, step("topic create"))).contains("orders");
+    void theBundlesMakeASecuredClusterWhoseBackupPassesItsDrill(@TempDir Path directory) throws Exception {
+        try (Sandbox sandbox = hosts("bundles", directory, 3)) {
+            sandbox.run(step("cluster init") + PATIENCE);
+            // The launcher spends no time on a class archive that it cannot store.
+            String install = """
+                    mkdir /opt/tidemark-0 && mount --bind -o ro "$DISTRIBUTION" /opt/tidemark-0
+                    /opt/tidemark-0/tidemark cluster install %sbundles/$(hostname).example.net.zip
+                    """.formatted(PROFILE);
+            IntStream.rangeClosed(1, 3)
+                    .mapToObj(host -> sandbox.start(on(host, install)))
+                    .toList()
+                    .forEach(job -> assertThat(job.output()).contains("Running: tidemark.service"));
+            awaitInSync(sandbox, 3);
 
-            String bootstrap = String.join(",", ADDRESSES);
-            List<Workload> clients = List.of(
-                    new Workload(sandbox, "kafka " + bootstrap, 3), new Workload(sandbox, "grpc " + bootstrap, 3));
-            sandbox.run("ip link set port1 nomaster");
+            assertThat(writer(sandbox, "kafka").verify()).containsExactlyInAnyOrderElementsOf(ADDRESSES);
+
+            sandbox.await(on(1, "systemctl start tidemark-restore-drill"));
+            assertThat(sandbox.run(step("doctor")))
+                    .contains("passed a restore drill", "With a mirror at a second site")
+                    .doesNotContainPattern("(?m)^(warning|error)");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theInstalledClusterSurvivesAHostAndGrowsWithoutARestart(@TempDir Path directory) throws Exception {
+        try (Sandbox sandbox = hosts("installation", directory, 4)) {
+            sandbox.run(
+                    "tar -C \"$DISTRIBUTION\" --exclude ./cds --transform 's,^\\.,tidemark-0,' -cf - . | gzip -1 > tidemark-0.tar.gz");
+            sandbox.run(step("cluster init") + PATIENCE);
+            for (int host = 1; host <= 3; host++) {
+                install(sandbox, host);
+            }
+            awaitInSync(sandbox, 3);
+            String processes = sandbox.run("cat /run/hosts/node[123]-*.pid");
+            sandbox.run(
+                    "echo secret-of-alice > password; tidemark user create alice --password-file password --profile prod");
+            List<Workload> clients = List.of(writer(sandbox, "kafka"), writer(sandbox, "grpc"));
+
+            sandbox.run("ip link set port2 nomaster");
             clients.forEach(client -> client.survived("the loss of a host"));
-            sandbox.run("ip link set port1 master switch");
-            awaitInSync(sandbox);
+            sandbox.run("ip link set port2 master switch");
+            awaitInSync(sandbox, 3);
+            sandbox.run(Manual.example("brokers.md", "--add-host"));
+            install(sandbox, 4);
+            install(sandbox, 1);
+            awaitInSync(sandbox, 4);
 
             for (Workload client : clients) {
-                client.survived("its return");
-                assertThat(client.verify()).containsExactlyInAnyOrderElementsOf(ADDRESSES);
+                client.survived("the growth");
+                assertThat(client.verify()).containsAll(ADDRESSES).contains("node4.example.net:9092");
             }
+            assertThat(sandbox.run("cat /run/hosts/node[123]-*.pid")).isEqualTo(processes);
+            sandbox.run(on(1, "systemctl start tidemark-prune\nsystemctl stop tidemark-backup"));
+            String withoutRecentBackup = step("doctor") + " --backup-max-age 1ms";
+            assertThat(sandbox.start(withoutRecentBackup).exitCode()).isEqualTo(3);
+            sandbox.run(withoutRecentBackup + " --allow-no-backup");
+            sandbox.run("tidemark user delete alice --yes --profile prod");
+            assertThat(sandbox.run(on(
+                            1, "/opt/tidemark/tidemark backup restore-users --repo /mnt/backup --profile prod --yes")))
+                    .contains("alice");
         }
     }
 
-    private static void install(Sandbox sandbox) throws IOException {
-        sandbox.run("""
-                bash "$SCRIPTS/hosts.sh"
-                tar -C "$DISTRIBUTION" --exclude ./cds --transform 's,^\\.,tidemark-0,' -cf - . | gzip -1 > tidemark-0.tar.gz
-                """);
-        for (int host = 1; host <= 3; host++) {
-            on(sandbox, host, step("useradd"));
-        }
-        String clusterId = on(sandbox, 1, step("cluster new-id"));
-        for (int host = 1; host <= 3; host++) {
-            on(sandbox, host, step("mkdir"));
-            on(sandbox, host, """
-                    sed -i -e 's/^node.id=.*/node.id=%1$d/' -e 's/^cluster.id=/&%2$s/' \\
-                        -e '/^advertised.listeners=/s/node1/node%1$d/' -e 's/^#insecure=/insecure=/' /etc/tidemark/node.properties
-                    """.formatted(host, clusterId));
-            on(sandbox, host, step("tidemark format"));
-            on(sandbox, host, step("systemctl"));
-        }
-        awaitInSync(sandbox);
+    private static Sandbox hosts(String name, Path directory, int count) throws IOException, InterruptedException {
+        // The service user starts commands in this directory.
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Sandbox sandbox = Sandbox.forHosts(name, directory);
+        sandbox.run("bash \"$SCRIPTS/hosts.sh\" " + count);
+        return sandbox;
     }
 
-    private static void awaitInSync(Sandbox sandbox) {
-        sandbox.await("for n in 1 2 3; do on $n bash /opt/tidemark/packaging/probe /in-sync; done");
+    private static void install(Sandbox sandbox, int host) throws IOException {
+        String commands = step("cluster install").replace("node1", "node" + host);
+        sandbox.run(on(host, "cp " + PROFILE + "bundles/*.zip .\n" + commands));
+    }
+
+    private static Workload writer(Sandbox sandbox, String protocol) {
+        String settings = protocol.equals("kafka") ? "kafka.properties" : "kcat.conf";
+        return new Workload(
+                sandbox, "java", protocol + " " + String.join(",", ADDRESSES), 3, "$(cat " + PROFILE + settings + ")");
+    }
+
+    private static void awaitInSync(Sandbox sandbox, int hosts) {
+        sandbox.await("for n in $(seq " + hosts + "); do on $n bash /opt/tidemark/packaging/probe /in-sync; done");
     }
 
     private static String step(String text) throws IOException {
         return Manual.example("install.md", text);
     }
 
-    private static String on(Sandbox sandbox, int host, String commands) {
-        return sandbox.run("on " + host + " env -u JAVA_HOME bash -e <<'END'\n" + commands + "\nEND");
+    private static String on(int host, String commands) {
+        return "on " + host + " env -u JAVA_HOME TIDEMARK_JVM_OPTIONS=-XX:TieredStopAtLevel=1 bash -e <<'END'\n"
+                + commands + "\nEND";
     }
 }

@@ -14,6 +14,8 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
@@ -87,7 +89,11 @@ final class Sandbox implements AutoCloseable {
         environment.put("PATH", "/run/hosts/bin:/usr/sbin:/usr/bin:/sbin:/bin");
         environment.put("HOME", directory.toString());
         environment.put("JAVA_HOME", System.getProperty("java.home"));
-        environment.put("TEST_CLASS_PATH", System.getProperty("java.class.path"));
+        environment.put(
+                "TEST_CLASS_PATH",
+                Stream.of(System.getProperty("java.class.path").split(":", -1))
+                        .map(entry -> Path.of(entry).toAbsolutePath().toString())
+                        .collect(Collectors.joining(":")));
         environment.put("DISTRIBUTION", System.getProperty("tidemark.home"));
         environment.put("ROOT", Tools.ROOT.toString());
         environment.put("SCRIPTS", SCRIPTS.toString());

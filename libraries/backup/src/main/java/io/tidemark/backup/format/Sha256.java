@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /** SHA-256 without the checked exception. */
-final class Sha256 {
+public final class Sha256 {
     static final int BYTES = 32;
 
     private Sha256() {}
@@ -19,7 +19,8 @@ final class Sha256 {
         }
     }
 
-    static String hex(byte[] bytes, int length) {
+    /** The digest of the first {@code length} bytes, in hexadecimal. */
+    public static String hex(byte[] bytes, int length) {
         MessageDigest digest = digest();
         digest.update(bytes, 0, length);
         return HexFormat.of().formatHex(digest.digest());

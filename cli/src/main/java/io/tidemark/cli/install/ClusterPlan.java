@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.install;
+
+import io.tidemark.cli.cluster.ClusterIds;
+import io.tidemark.cli.terminal.CommandException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+
+/**
+ * What {@code cluster init} was asked for. Together with the keys, it determines every bundle. Pure.
+ *
+ * @param settings further settings of every node
+ */
+record ClusterPlan(String clusterId, List<Host> hosts, Backup backup, Map<String, String> settings) {
+    private static final int VOTERS = 3;
+
+    /**
+     * The continuous backup and its jobs.
+     *
+     * @param variables the store's credentials
+     */
+    record Backup(String repository, String host, String keep, Map<String, String> variables) {
+        Backup {
+            Objects.requireNonNull(repository);
+            Objects.requireNonNull(host);
+            Objects.requireNonNull(keep);
+            variables = new TreeMap<>(variables);
+        }
+
+        @Override
+        public String toString() {
+            return "the backup on " + host;
+        }
+    }
+
+    ClusterPlan {
+        Objects.requireNonNull(clusterId);
+        Objects.requireNonNull(backup);
+        hosts = List.copyOf(hosts);
+        settings = new TreeMap<>(settings);
+        Set<String> names = new HashSet<>();
+        for (Host host : hosts) {
+            if (!names.add(host.name())) {
+                throw CommandException.usage("host " + host.name() + " is listed twice: a host runs one node");
+            }
+        }
+        if (!names.contains(backup.host())) {
+            throw CommandException.usage(
+                    "--backup-host " + backup.host() + " is not a host of the cluster: give a name as in --host");
+        }
+    }
+
+    /** A new cluster. Its voters are the first hosts of distinct racks, as far as there are any. */
+    static ClusterPlan create(List<Host> wanted, Backup backup) {
+        Set<String> racks = new HashSet<>();
+        List<Host> firstOfRack =
+                wanted.stream().filter(host -> racks.add(host.rack())).toList();
+        List<Host> voters = wanted.stream()
+                .sorted(Comparator.comparing(host -> !firstOfRack.contains(host)))
+                .limit(wanted.size() < VOTERS ? 1 : VOTERS)
+                .toList();
+        List<Host> hosts = new ArrayList<>();
+        wanted.forEach(host -> hosts.add(host.asNode(hosts.size() + 1, voters.contains(host))));
+        return new ClusterPlan(ClusterIds.random(), hosts, backup, Map.of());
+    }
+
+    /** The hosts, followed by those that are new as brokers. Their ids are above all others, and not {@code isTaken}. */
+    List<Host> hostsWith(List<Host> added, IntPredicate isTaken) {
+        List<Host> all = new ArrayList<>(hosts);
+        int id = hosts.stream().mapToInt(Host::nodeId).max().orElse(0);
+        for (Host host : added) {
+            if (!has(host)) {
+                do {
+                    id++;
+                } while (isTaken.test(id));
+                all.add(host.asNode(id, false));
+            }
+        }
+        return all;
+    }
+
+    /** Whether the cluster has this host. Fails if it has it in another rack. */
+    boolean has(Host wanted) {
+        Optional<Host> known =
+                hosts.stream().filter(host -> host.name().equals(wanted.name())).findFirst();
+        if (known.isPresent() && !known.get().rack().equals(wanted.rack())) {
+            throw CommandException.usage(
+                    "host " + wanted.name() + " is in rack " + known.get().rack() + ", not " + wanted.rack()
+                            + ": if it has moved, change broker.rack in its " + HostFiles.CONFIG);
+        }
+        return known.isPresent();
+    }
+
+    List<Host> voters() {
+        return hosts.stream().filter(Host::isVoter).toList();
+    }
+
+    /** Only the voters, so that a further host changes no other host's files. */
+    String bootstrap() {
+        return String.join(
+                ",",
+                voters().stream()
+                        .map(host -> host.name() + ":" + HostFiles.CLIENT_PORT)
+                        .toList());
+    }
+}
