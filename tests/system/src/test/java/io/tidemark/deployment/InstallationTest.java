@@ -19,6 +19,12 @@ class InstallationTest {
             List.of("node1.example.net:9092", "node2.example.net:9092", "node3.example.net:9092");
     private static final String PROFILE = ".config/tidemark/profiles/prod/";
 
+    /** The launcher spends no time on a class archive that it cannot store. */
+    private static final String QUICK_INSTALL = """
+            mkdir /opt/tidemark-0 && mount --bind -o ro "$DISTRIBUTION" /opt/tidemark-0
+            /opt/tidemark-0/tidemark cluster install %sbundles/$(hostname).example.net.zip
+            """.formatted(PROFILE);
+
     /** All nodes and commands share as few as two cores. */
     private static final String PATIENCE = " --set broker.session.timeout.ms=6000 --set broker.stall.timeout.ms=15000"
             + " --set quorum.election.timeout.min.ms=1500 --set quorum.election.timeout.max.ms=3000";
@@ -27,13 +33,8 @@ class InstallationTest {
     void theBundlesMakeASecuredClusterWhoseBackupPassesItsDrill(@TempDir Path directory) throws Exception {
         try (Sandbox sandbox = hosts("bundles", directory, 3)) {
             sandbox.run(step("cluster init") + PATIENCE);
-            // The launcher spends no time on a class archive that it cannot store.
-            String install = """
-                    mkdir /opt/tidemark-0 && mount --bind -o ro "$DISTRIBUTION" /opt/tidemark-0
-                    /opt/tidemark-0/tidemark cluster install %sbundles/$(hostname).example.net.zip
-                    """.formatted(PROFILE);
             IntStream.rangeClosed(1, 3)
-                    .mapToObj(host -> sandbox.start(on(host, install)))
+                    .mapToObj(host -> sandbox.start(on(host, QUICK_INSTALL)))
                     .toList()
                     .forEach(job -> assertThat(job.output()).contains("Running: tidemark.service"));
             awaitInSync(sandbox, 3);
@@ -54,9 +55,10 @@ class InstallationTest {
             sandbox.run(
                     "tar -C \"$DISTRIBUTION\" --exclude ./cds --transform 's,^\\.,tidemark-0,' -cf - . | gzip -1 > tidemark-0.tar.gz");
             sandbox.run(step("cluster init") + PATIENCE);
-            for (int host = 1; host <= 3; host++) {
-                install(sandbox, host);
-            }
+            String asInManual = on(1, "cp " + PROFILE + "bundles/node1.*.zip .\n" + step("cluster install"));
+            sandbox.run(asInManual);
+            sandbox.run(on(2, QUICK_INSTALL));
+            sandbox.run(on(3, QUICK_INSTALL));
             awaitInSync(sandbox, 3);
             String processes = sandbox.run("cat /run/hosts/node[123]-*.pid");
             sandbox.run(
@@ -68,8 +70,8 @@ class InstallationTest {
             sandbox.run("ip link set port2 master switch");
             awaitInSync(sandbox, 3);
             sandbox.run(Manual.example("brokers.md", "--add-host"));
-            install(sandbox, 4);
-            install(sandbox, 1);
+            sandbox.run(on(4, QUICK_INSTALL));
+            sandbox.run(asInManual);
             awaitInSync(sandbox, 4);
 
             for (Workload client : clients) {
@@ -94,11 +96,6 @@ class InstallationTest {
         Sandbox sandbox = Sandbox.forHosts(name, directory);
         sandbox.run("bash \"$SCRIPTS/hosts.sh\" " + count);
         return sandbox;
-    }
-
-    private static void install(Sandbox sandbox, int host) throws IOException {
-        String commands = step("cluster install").replace("node1", "node" + host);
-        sandbox.run(on(host, "cp " + PROFILE + "bundles/*.zip .\n" + commands));
     }
 
     private static Workload writer(Sandbox sandbox, String protocol) {
