@@ -10,6 +10,7 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.PartitionRecord;
 import io.tidemark.wire.ErasedCopies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,57 @@ class UnseenRecordsTest {
             site.run(0, WAIT);
             assertGone(site);
             assertThat(site.read("t")).hasSize(1);
+        }
+    }
+
+    /** Node 3 has not compacted the older value, which the others have. Returns an in-sync follower that has. */
+    private static int compactWithoutNodeThree(Site site) {
+        site.run(0, COMPACTED + " --replication-factor 3");
+        write(site, "t", "ann", "v-secret");
+        Site.eventually(() ->
+                assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isNotEmpty());
+        site.cluster.stop(3);
+        write(site, "t", "ann", "v-latest");
+        write(site, "t", "bob", "v-kept");
+        compactTo(site, 2);
+        site.run(0, "topic hold t");
+        site.cluster.start(3);
+        try (Admin admin = Admin.create(site.cluster.clientConfig())) {
+            Supplier<PartitionRecord> partition =
+                    () -> admin.describeTopics(List.of("t")).get(0).getPartitions(0);
+            Site.eventually(() -> assertThat(partition.get().getIsrList()).hasSize(3));
+            assertThat(partition.get().getLeader()).isNotEqualTo(3);
+            return 3 - partition.get().getLeader();
+        }
+    }
+
+    @Test
+    void anOlderValueGoesWhileAnotherReplicaIsDown() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            site.cluster.stop(compactWithoutNodeThree(site));
+
+            erase(site, "--key ann");
+
+            Site.eventually(() -> assertThat(
+                            SECRET.filesUnder(site.cluster.dataDirectory(3).resolve("topics")))
+                    .allMatch(file -> file.toString().endsWith("journal")));
+            assertThat(site.run(3, "topic erasures t")).contains("pending");
+        }
+    }
+
+    @Test
+    void copiesOfATopicThatIsNoLongerCompactedArePendingUntilItIsAgain() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            compactWithoutNodeThree(site);
+            site.run(0, "topic alter t --set cleanup.policy=delete --yes");
+            site.run(0, "topic release t --yes");
+
+            erase(site, "--key bob");
+
+            Site.eventually(() -> assertThat(site.run(3, "topic erasures t")).contains("no longer compacted"));
+            site.run(0, "topic alter t --set cleanup.policy=compact --yes");
+            site.run(0, WAIT);
+            assertGone(site);
         }
     }
 

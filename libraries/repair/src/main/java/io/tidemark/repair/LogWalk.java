@@ -112,7 +112,10 @@ final class LogWalk {
                 .setExpiredEndOffset(expiredEndOffset);
         return log.getStartOffset() + log.getCompactedEndOffset() == 0
                 ? Optional.empty()
-                : Optional.of(log.setPartition(partition.partition()).build());
+                : Optional.of(log.setPartition(partition.partition())
+                        .setLeaderEpoch(leaderEpoch)
+                        .setWasCleaned(compactingEndOffset > logStartOffset)
+                        .build());
     }
 
     /** As of the last read. */

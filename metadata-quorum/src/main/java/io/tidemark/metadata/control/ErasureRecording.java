@@ -77,7 +77,8 @@ final class ErasureRecording {
         ErasedCopy.Builder tier = ErasedCopies.named(row, ErasedCopies.TIER).toBuilder();
         if (reports.stream().anyMatch(ErasedCopy::getTierKeepsVersions)) {
             tier.clearDismissed()
-                    .setReason("the store keeps the replaced objects as versions; dismiss it once they have expired");
+                    .setReason(
+                            "the store keeps the replaced objects as versions or soft-deleted; dismiss it once they have expired");
         } else {
             tier.clearReason().setErasedUntilMs(lastMs);
         }

@@ -89,7 +89,17 @@ final class HostEffects implements EffectHandler {
     @Override
     public void serveFetch(Effect.ServeFetch effect) {
         ReadReply reply = replies.take(effect.replyToken(), ReadReply.class);
-        if (reply != null) {
+        if (reply != null
+                && effect.maxBytes() > 0
+                && host.olderValues.withholds(ports.image().get(), effect.fetchOffset(), replica::state)) {
+            reply.rejected(new Rejection(
+                    ReplicaError.OFFSET_NOT_AVAILABLE,
+                    false,
+                    -1,
+                    effect.leaderEpoch(),
+                    effect.logStartOffset(),
+                    effect.logEndOffset()));
+        } else if (reply != null) {
             log.reads().serve(effect, reply, replica.transactions().markers(), cutFor(reply));
         }
     }

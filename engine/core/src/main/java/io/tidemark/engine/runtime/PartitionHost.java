@@ -48,6 +48,7 @@ public final class PartitionHost {
     final HostPorts ports;
     final PartitionShard shard;
     final HostDamage damage = new HostDamage(this);
+    final OlderValues olderValues;
     final ReplyTable replies = new ReplyTable();
     final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
 
@@ -76,6 +77,7 @@ public final class PartitionHost {
             HostPorts ports,
             PartitionShard shard) {
         this.key = key;
+        this.olderValues = new OlderValues(this.key);
         this.topic = topic;
         this.replica = replica;
         this.log = new HostLog(key, log, ports, shard, replica.producerExpiryMs());

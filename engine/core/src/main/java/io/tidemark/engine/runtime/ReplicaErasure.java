@@ -4,10 +4,12 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.ErasableLog;
 import io.tidemark.engine.log.ErasedKeys;
 import io.tidemark.engine.log.Erasure;
+import io.tidemark.engine.log.HiddenRecords;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.read.RetractionIndex;
+import io.tidemark.metadata.image.Erasures;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.MirrorVoid;
@@ -94,7 +96,16 @@ final class ReplicaErasure {
                 .toList();
         if (due.isEmpty()) {
             return "";
-        } else if (work.searches.mustKeepKeys(host.key.partition())) {
+        }
+        boolean mayStart = !isRunning && nowMs >= retryMs;
+        long olderMs = Math.min(
+                host.olderValues.removableMs(host.ports.image().get(), state.highWatermark()),
+                Erasures.lastMs(work.rows));
+        if (work.searches.mustKeepKeys(host.key.partition())) {
+            if (mayStart && olderMs > 0) {
+                Erasure olderValues = new Erasure(HiddenRecords.NONE, 0, 0, 0, batch -> false, keys(host, due));
+                start(host, owner.erasable(), olderValues, () -> host.olderValues.onRemoved(olderMs));
+            }
             return "a replica is out of sync, and must first learn the keys from the erased records";
         }
         long endOffset = due.stream()
@@ -107,8 +118,16 @@ final class ReplicaErasure {
                 ? "it has not committed offset " + (endOffset - 1) + " yet"
                 : unseen.check(host, owner.erasable(), work, nowMs);
         boolean hasAll = obstacle.isEmpty();
-        if (!isRunning && nowMs >= retryMs && (hasAll || !begun.equals(work.rows))) {
-            start(host, owner.erasable(), erasure(host, due, state), work.rows, hasAll);
+        if (mayStart && (hasAll || olderMs > 0 || !begun.equals(work.rows))) {
+            start(host, owner.erasable(), erasure(host, due, state), () -> {
+                host.olderValues.onRemoved(olderMs);
+                if (hasAll) {
+                    covered = work.rows;
+                    coveredEpoch = state.leaderEpoch();
+                } else {
+                    begun = work.rows;
+                }
+            });
         }
         return !failure.isEmpty() ? failure : hasAll ? "its segments are being rewritten" : obstacle;
     }
@@ -129,13 +148,16 @@ final class ReplicaErasure {
                 voidEnd,
                 batch -> visibility.isVoid(
                         RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), CommitTimes.of(batch)),
-                new ErasedKeys(RetractionIndex.recordsOf(
-                        rows.stream().filter(Retraction::getWholeKeys).toList(), host.key.partition())));
+                keys(host, rows));
     }
 
-    private void start(PartitionHost host, ErasableLog files, Erasure erasure, List<Retraction> rows, boolean hasAll) {
+    private static ErasedKeys keys(PartitionHost host, List<Retraction> rows) {
+        return new ErasedKeys(RetractionIndex.recordsOf(
+                rows.stream().filter(Retraction::getWholeKeys).toList(), host.key.partition()));
+    }
+
+    private void start(PartitionHost host, ErasableLog files, Erasure erasure, Runnable onClean) {
         isRunning = true;
-        int leaderEpoch = host.replica.leaderEpoch();
         thread.execute(() -> {
             try {
                 ErasableLog.Outcome outcome = files.erase(erasure, BYTES_PER_SECOND, () -> isHurried);
@@ -144,11 +166,8 @@ final class ReplicaErasure {
                     failure = "";
                     if (outcome == ErasableLog.Outcome.NEEDS_ROLL) {
                         roll(files, nowMs);
-                    } else if (outcome == ErasableLog.Outcome.CLEAN && hasAll) {
-                        covered = rows;
-                        coveredEpoch = leaderEpoch;
                     } else if (outcome == ErasableLog.Outcome.CLEAN) {
-                        begun = rows;
+                        onClean.run();
                     }
                 });
             } catch (IOException | RuntimeException failed) {

@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.ErasableLog;
+import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -66,6 +67,16 @@ final class UnseenRecords {
             return max(partition, SearchedPartition::getStartOffset);
         }
 
+        /** Whether copies have compacted by themselves. The holes of a mirror or a restore alone are the same in all its copies. */
+        private boolean mayDiffer(Search search, PartitionLog log, ReplicaState state) {
+            boolean isOnlyCopy = state.replicas().size() == 1 && topic.status().getOriginsCount() == 0;
+            return !isOnlyCopy
+                    && search.log.getCompactedEndOffset() > state.logStartOffset()
+                    && (search.log.getWasCleaned()
+                            || search.row.getSearch().getOriginIdsCount() == 0
+                            || log.compactingEndOffset() > state.logStartOffset());
+        }
+
         /** A replica that lags may have older values, and could not recognize them once every record with their key is gone. */
         boolean mustKeepKeys(int partition) {
             PartitionImage image = topic.partitions().get(partition);
@@ -94,6 +105,9 @@ final class UnseenRecords {
             } else if (state.logStartOffset() < search.log.getStartOffset()) {
                 return "the search began at offset " + search.log.getStartOffset()
                         + ", above its log start; if it follows no other log, " + repeat;
+            } else if (compaction == null && work.searches().mayDiffer(search, host.log(), state)) {
+                return "it may have older values that the searched log had compacted, and the topic is no longer compacted;"
+                        + " wait for retention, or set cleanup.policy=compact again";
             } else if (compaction != null && state.highWatermark() < search.log.getCompactedEndOffset()) {
                 return "the search ended at offset " + search.log.getCompactedEndOffset()
                         + ", above its log end; if it follows no other log, " + repeat;

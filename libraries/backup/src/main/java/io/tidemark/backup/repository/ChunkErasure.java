@@ -229,8 +229,8 @@ final class ChunkErasure {
                     ? unfinished.getOrDefault(topicId, "")
                     : isActive() && !obstacle.isEmpty()
                             ? obstacle
-                            : snapshot.storage().store().keepsDeletedVersions()
-                                    ? "the store keeps the replaced objects as versions; dismiss it once they have expired"
+                            : snapshot.storage().store().keepsDeletedData()
+                                    ? "the store keeps the replaced objects as versions or soft-deleted; dismiss it once they have expired"
                                     : "";
             erased.put(topicId, new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason));
         });

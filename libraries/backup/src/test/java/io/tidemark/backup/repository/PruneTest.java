@@ -135,7 +135,7 @@ class PruneTest {
         return (ObjectStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
                     hasDeleted.compareAndSet(false, method.getName().equals("delete"));
-                    return method.getName().equals("keepsDeletedVersions")
+                    return method.getName().startsWith("keepsDeleted")
                             ? hasDeleted.get()
                             : method.invoke(store, arguments);
                 });
