@@ -41,6 +41,9 @@ public final class CopyLoop {
     /** In order of priority. */
     private final Map<String, LinkCopier> links = new LinkedHashMap<>();
 
+    /** The partitions that have yet to read the end of their local log. */
+    private final Deque<PartitionCopier> unread = new ArrayDeque<>();
+
     private long relayMs = RELAY_MS;
     private long importingBytes;
     private int imports;
@@ -69,6 +72,7 @@ public final class CopyLoop {
                     .update(plan);
         }
         removed.values().forEach(LinkCopier::close);
+        unread.clear();
         links.keySet().removeAll(removed.keySet());
         long partitions = plans.stream().mapToLong(plan -> plan.tasks().size()).sum();
         relayMs = Math.max(RELAY_MS, partitions * 1_000 / RELAYS_PER_S);
@@ -78,6 +82,7 @@ public final class CopyLoop {
     public void step() {
         long nowMs = clock.monotonicMs();
         fetch(nowMs);
+        unread.clear();
         List<Checkpoint> due = new ArrayList<>();
         for (LinkCopier link : links.values()) {
             for (PartitionCopier copier : link.copiers()) {
@@ -92,9 +97,12 @@ public final class CopyLoop {
                     }
                 }
                 importNext(copier, nowMs);
-                readLocal(copier, nowMs);
+                if (copier.lacksLocalEnd()) {
+                    unread.addLast(copier);
+                }
             }
         }
+        readLocalEnds();
         store(due, nowMs);
     }
 
@@ -130,17 +138,22 @@ public final class CopyLoop {
         }
     }
 
-    private void readLocal(PartitionCopier copier, long nowMs) {
-        long offset = localReads < LOCAL_READS_MAX ? copier.pollLocalRead(nowMs) : -1;
-        if (offset >= 0) {
-            localReads++;
-            ports.readLocal(
-                    copier.task(),
-                    offset,
-                    read -> ports.post(() -> {
-                        localReads--;
-                        copier.onLocalRead(offset, read);
-                    }));
+    /** Each finished read starts the next, because steps are rare with many partitions. */
+    private void readLocalEnds() {
+        while (localReads < LOCAL_READS_MAX && !unread.isEmpty()) {
+            PartitionCopier copier = unread.removeFirst();
+            long offset = copier.pollLocalRead(clock.monotonicMs());
+            if (offset >= 0) {
+                localReads++;
+                ports.readLocal(
+                        copier.task(),
+                        offset,
+                        read -> ports.post(() -> {
+                            localReads--;
+                            copier.onLocalRead(offset, read);
+                            readLocalEnds();
+                        }));
+            }
         }
     }
 

@@ -139,6 +139,10 @@ final class PartitionCopier {
         source.doubt();
     }
 
+    boolean lacksLocalEnd() {
+        return !localEnd.isKnown();
+    }
+
     /** The local offset to read now; -1 if none. */
     long pollLocalRead(long nowMs) {
         return queue.isPositioned() && target.isDue(nowMs) ? localEnd.poll() : -1;

@@ -55,6 +55,9 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     int mostImportsInFlight;
     long polledPartitions;
 
+    /** The least time between two steps, which grows with the partitions on a real broker. */
+    long stepPauseMs;
+
     private final Random random = new Random(1);
     private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
     final Map<Integer, MirrorPartitionRecord> rows = new HashMap<>();
@@ -63,6 +66,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     private int leaderEpoch;
     private int importsInFlight;
     private long nowMs;
+    private long stepDueMs;
 
     List<SkippedOffsets> skipped = List.of();
 
@@ -111,7 +115,10 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
 
     void run(long durationMs) {
         for (long untilMs = nowMs + durationMs; nowMs < untilMs; ) {
-            loop.step();
+            if (nowMs >= stepDueMs) {
+                stepDueMs = nowMs + stepPauseMs;
+                loop.step();
+            }
             assertThat(loop.bufferedBytes()).isBetween(0L, LIMITS.bufferBytes());
             nowMs = Math.min(nowMs + CopyLoop.TICK_MS, events.isEmpty() ? Long.MAX_VALUE : events.firstKey());
             while (events.containsKey(nowMs)) {

@@ -18,4 +18,19 @@ class ManyPartitionsTest {
         rig.assertCopied();
         assertThat(rig.mostImportsInFlight).isEqualTo(1_024);
     }
+
+    @Test
+    void aNewLeaderResumesAllWithinAFewSteps() {
+        CopyRig rig = new CopyRig(1_000);
+        rig.sources.forEach(source -> source.append(1, 1));
+        rig.run(2_000);
+        rig.assertCopied();
+        rig.stepPauseMs = 200;
+        rig.changeTargetLeader();
+        rig.sources.get(999).append(1, 1);
+
+        rig.run(25 * rig.stepPauseMs);
+
+        rig.assertCopied();
+    }
 }

@@ -44,7 +44,7 @@ final class Reversing {
                 topics.affected(),
                 wereClosed -> wereClosed
                         ? source.version(topics, version -> plan(topics, version))
-                        : end("the source's topics to become read-only"));
+                        : end("the old source to become read-only and follow the reversed link"));
     }
 
     private Next<String> plan(SwitchedTopics topics, long fenceVersion) {
