@@ -12,9 +12,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +20,12 @@ import org.jspecify.annotations.Nullable;
  * process id and start time, so that a later process with the same id is not mistaken for it. Thread-safe.
  */
 public final class NodeProcess {
-    /** Place of a process's birth among what follows its name in Linux' {@code /proc/PID/stat}, in ticks since the boot. */
+    // Places among the fields that follow a process's name in /proc/PID/stat. Its birth is in ticks since the boot.
+    private static final int LINUX_STATE = 1;
+    private static final int LINUX_THREADS = 18;
     private static final int LINUX_BIRTH = 20;
+
+    private static final long POLL_MS = 10;
 
     private static final String UNKNOWN = "unknown";
     private static final Duration KILL_LIMIT = Duration.ofSeconds(10);
@@ -69,9 +71,9 @@ public final class NodeProcess {
             List<String> lines = Files.readAllLines(node.processFile());
             String birth = lines.get(1);
             return ProcessHandle.of(Long.parseLong(lines.get(0)))
-                    .filter(ProcessHandle::isAlive)
                     .filter(handle -> !birth.equals(UNKNOWN) && birth.equals(birthOf(handle)))
-                    .map(handle -> new NodeProcess(handle, null));
+                    .map(handle -> new NodeProcess(handle, null))
+                    .filter(NodeProcess::isAlive);
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
             throw CommandException.failed(
                     node.processFile() + " is corrupt: stop node " + node.nodeId() + " manually and delete that file");
@@ -93,15 +95,27 @@ public final class NodeProcess {
      * a sleep of the machine. Ticks since the boot do not change.
      */
     private static String birthOf(ProcessHandle handle) {
-        String stat;
+        return statOf(handle)
+                .map(fields -> BootId.current() + "+" + fields[LINUX_BIRTH])
+                .or(() -> handle.info().startInstant().map(Instant::toString))
+                .orElse(UNKNOWN);
+    }
+
+    private static Optional<String[]> statOf(ProcessHandle handle) {
         try {
-            stat = Files.readString(Path.of("/proc", String.valueOf(handle.pid()), "stat"));
+            String stat = Files.readString(Path.of("/proc", String.valueOf(handle.pid()), "stat"));
+            // The name before may hold blanks and brackets.
+            return Optional.of(stat.substring(stat.lastIndexOf(')') + 1).split(" ", -1));
         } catch (IOException absent) {
-            return handle.info().startInstant().map(Instant::toString).orElse(UNKNOWN);
+            return Optional.empty();
         }
-        // The name before may hold blanks and brackets.
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 1).split(" ", -1);
-        return BootId.current() + "+" + fields[LINUX_BIRTH];
+    }
+
+    /** The JDK calls a process alive until it is reaped, which the first process of a container does late or never. */
+    private boolean isZombie() {
+        return statOf(handle)
+                .filter(fields -> fields[LINUX_STATE].equals("Z") && fields[LINUX_THREADS].equals("1"))
+                .isPresent();
     }
 
     /** Sends SIGKILL and returns at once. */
@@ -172,7 +186,7 @@ public final class NodeProcess {
 
     /** Whether it runs, frozen or not. */
     public boolean isAlive() {
-        return child == null ? handle.isAlive() : child.isAlive();
+        return child == null ? !isZombie() && handle.isAlive() : child.isAlive();
     }
 
     private boolean hasEndedWithin(Duration limit) {
@@ -180,15 +194,13 @@ public final class NodeProcess {
             if (child != null) {
                 return child.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS);
             }
-            handle.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
+            long deadlineNanos = System.nanoTime() + limit.toNanos();
+            while (isAlive() && System.nanoTime() - deadlineNanos < 0) {
+                Thread.sleep(POLL_MS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return !handle.isAlive();
         }
+        return !isAlive();
     }
 }

@@ -38,6 +38,23 @@ class NodeProcessTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void aKilledProcessHasEndedEvenIfNothingReapsIt() throws IOException {
+        NodeProcess parent = shell("parent", "sleep 600 & echo ready; exec cat;");
+        try {
+            long pid = parent.handle().children().findFirst().orElseThrow().pid();
+            String ticks = Files.readString(Path.of("/proc/" + pid + "/stat")).split(" ", -1)[21];
+            Files.writeString(node.processFile(), pid + "\n" + BootId.current() + "+" + ticks + "\n");
+
+            NodeProcess.killAll(List.of(NodeProcess.find(node).orElseThrow()));
+
+            assertThat(NodeProcess.find(node)).isEmpty();
+        } finally {
+            NodeProcess.killAll(List.of(parent));
+        }
+    }
+
+    @Test
     void stoppingLeavesTheInputOpenAndKillsOnlyAProcessThatIgnoresTheSignal() throws IOException {
         NodeProcess obedient = shell("obedient", "");
         NodeProcess stubborn = shell("stubborn", "trap '' TERM;");
