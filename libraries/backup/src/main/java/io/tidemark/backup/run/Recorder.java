@@ -91,6 +91,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
     void commit(Capture capture, List<MissedTopic> missed) {
         chunks.closeAll();
         List<Pack> packs = pipeline.flush();
+        boolean isFirstListing = capture.catalog().listedMs() < 0;
         writer.commit(state -> {
             Change.Append read =
                     Objects.requireNonNull(capture.toChange(state, packs).append());
@@ -98,7 +99,10 @@ final class Recorder implements Capture.Output, AutoCloseable {
             all.addAll(Objects.requireNonNullElse(read.missed(), List.of()));
             return Change.of(new Change.Append(read.listedMs(), read.topics(), read.timelines(), read.index(), all));
         });
-        warnOfDeleted(missed);
+        // A backup has not missed what was deleted before it began. A restore to such a time still names those topics.
+        if (!isFirstListing) {
+            warnOfDeleted(missed);
+        }
         outages.deliver();
         writer.checkpointIfDue();
         writer.confirm();

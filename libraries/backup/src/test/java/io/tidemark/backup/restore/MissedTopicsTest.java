@@ -60,6 +60,33 @@ class MissedTopicsTest extends TransactionalSource {
     }
 
     @Test
+    void aFirstBackupDoesNotReportEarlierDeletionsButARestoreToTheirTimeDoes() {
+        SourceModel cluster = new SourceModel(1);
+        cluster.lifetimes = TopicLifetimes.newBuilder();
+        SourceModel.Topic kept = cluster.create("orders", 1);
+        SourceModel.Topic gone = cluster.create("jobs", 1);
+        gone.write(0, 1);
+        long timeMs = kept.write(0, 1);
+        gone.delete();
+        List<String> warnings = new ArrayList<>();
+
+        cluster.backUp(BackupOptions.defaults().withListener(new BackupListener() {
+            @Override
+            public void onWarning(String message) {
+                warnings.add(message);
+            }
+        }));
+
+        assertThat(warnings).isEmpty();
+        assertThat(Restore.prepare(cluster.repository(), new TargetModel(), LATEST.withTime(timeMs))
+                        .plan()
+                        .omissions())
+                .singleElement()
+                .asString()
+                .contains("Topic jobs existed");
+    }
+
+    @Test
     void anEarlierTopicIsNamedAlthoughTheBackupHasItsSuccessor() {
         long timeMs = comeAndGo("jobs");
         source.create("jobs", 1).write(0, 1);
