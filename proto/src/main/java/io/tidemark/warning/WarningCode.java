@@ -266,11 +266,11 @@ public enum WarningCode {
     GROUP_WITHOUT_OFFSET(WARNING_SEVERITY_ERROR),
     /** The restore cannot name all groups that it leaves without offsets. An error only if ACLs hide groups from a restore with {@code --replace}. */
     GROUPS_UNKNOWN(WARNING_SEVERITY_ERROR),
-    /** ACLs hid the group offsets from the backup, so consumers lose their positions. [Grant access](backup-details.md#permissions), or pass {@code --skip-groups}. A warning if a drill only finds none. */
+    /** ACLs hid the group offsets from the backup, so consumers lose their positions. [Grant access](../operations/backup.md#a-secured-cluster), or pass {@code --skip-groups}. A warning if a drill only finds none. */
     NO_GROUP_OFFSETS(WARNING_SEVERITY_ERROR),
     /** Groups do not get their configs or share state, because the restoring user lacks AlterConfigs or the backup lacks them. Set them before the groups start. A warning for groups that get no offsets. */
     GROUP_CONFIGS_NOT_RESTORED(WARNING_SEVERITY_ERROR),
-    /** A share group's dead-letter topic is neither in this cluster nor restored. Create it before the group starts, and with ACLs [confirm it](share-groups.md#copied-share-groups). A warning for groups that get no offsets. */
+    /** A share group's dead-letter topic is neither in this cluster nor restored. Create it before the group starts, and with ACLs [confirm it](../guide/queues.md#failover-and-restore). A warning for groups that get no offsets. */
     DEAD_LETTER_TOPIC_MISSING(WARNING_SEVERITY_ERROR),
     /** With {@code --from-tier}, a group skips records that have expired. Restore the topic without that option. */
     GROUP_SKIPS_EXPIRED(WARNING_SEVERITY_ERROR),

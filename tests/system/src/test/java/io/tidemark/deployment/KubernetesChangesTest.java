@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KubernetesChangesTest {
     private static final String CHART = "packaging/helm";
     private static final String RELEASED = "\"$ROOT/target/release-0.3.0/packaging/helm\"";
-    private static final String REFERENCE = "../reference/deployment.md";
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
     private static @Nullable Sandbox shared;
@@ -111,7 +110,7 @@ class KubernetesChangesTest {
 
     @Test
     void theManualsCommandChangesNoResourceUnlessItCanChangeAll() throws IOException {
-        String command = "version=1.34\n" + Manual.example(REFERENCE, "--dry-run=server &&");
+        String command = "version=1.34\n" + Manual.example("kubernetes.md", "--dry-run=server &&");
         sandbox.run(command);
         String before = resources();
 
@@ -231,8 +230,8 @@ class KubernetesChangesTest {
                 "kubectl get pods --output jsonpath='{.items[*].metadata.uid}{.items[*].metadata.deletionTimestamp}'";
         String before = sandbox.run(pods);
 
-        sandbox.run(Manual.example(REFERENCE, "kubectl patch"));
-        sandbox.run(Manual.example(REFERENCE, "--cascade=orphan") + " --no-hooks");
+        sandbox.run(Manual.example("kubernetes.md", "kubectl patch"));
+        sandbox.run(Manual.example("kubernetes.md", "--cascade=orphan") + " --no-hooks");
 
         sandbox.run("kubectl wait statefulset/tm --for jsonpath='{.status.updatedReplicas}'=4 --timeout 3m");
         assertThat(sandbox.run(pods)).isEqualTo(before);

@@ -20,7 +20,7 @@ class MetricsPageTest {
 
             Each node serves these at `/metrics` on its [HTTP listener](http.md), with the JVM's memory, garbage collection and CPU
             metrics. **An unknown value is absent, never 0.** [Monitoring](../operations/monitoring.md) covers alerts, the dashboard and
-            the limits on the number of series. The [Java client](java-client.md#metrics) and
+            the limits on the number of series. The [Java client](../guide/java-client.md#metrics) and
             [a running backup](../operations/backup.md#monitoring) have their own metrics.
             """;
 
