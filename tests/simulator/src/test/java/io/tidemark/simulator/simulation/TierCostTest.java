@@ -102,7 +102,7 @@ class TierCostTest {
         versioned.store.afterPut(written::add);
         Partition orders = versioned.tiered("orders", EAGER);
         for (int round = 1; round <= 8; round++) {
-            orders.writeUntil(60 * round);
+            orders.writeUntil(60L * round);
             versioned.pass(1_200);
         }
 
