@@ -290,7 +290,8 @@ async function standby() {
 }
 
 async function sites() {
-  const site = (name, state) => page.locator("tr", { hasText: name }).first().getByText(state, { exact: true }).waitFor();
+  const site = (name, state) =>
+    page.locator("tr", { hasText: name }).first().getByText(state, { exact: true }).waitFor();
   await page.goto(CONSOLE_LINK);
   await see("primary");
   await site("west", "in sync");
