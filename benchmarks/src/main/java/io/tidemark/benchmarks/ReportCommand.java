@@ -5,12 +5,14 @@ import io.tidemark.benchmarks.report.Comparison;
 import io.tidemark.benchmarks.report.HtmlPage;
 import io.tidemark.benchmarks.report.MarkdownPage;
 import io.tidemark.benchmarks.report.PageFacts;
+import io.tidemark.benchmarks.report.RateChart;
 import io.tidemark.benchmarks.report.ResultFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,10 @@ final class ReportCommand implements Callable<Integer> {
         PageFacts facts = new PageFacts(command, setup, flameGraphs(profile, html));
         Files.writeString(markdown, new MarkdownPage(comparison, facts).text());
         Files.writeString(html, new HtmlPage(comparison, facts).text());
+        Optional<String> chart = RateChart.of(comparison);
+        if (chart.isPresent()) {
+            Files.writeString(html.resolveSibling("rates.svg"), chart.get());
+        }
         System.out.print(MarkdownPage.clientTables(comparison));
         System.out.println("wrote " + markdown + " and " + html);
     }

@@ -92,6 +92,21 @@ class PagesTest {
         assertThat(curves).contains("class='curve tidemark'").contains("class='curve kafka'");
     }
 
+    @Test
+    void theChartHasBarsInProportionForTheLoadsThatAllThreeRan() throws Exception {
+        String chart = RateChart.of(new Comparison(List.of(
+                        ComparisonTest.run(Comparison.OWN_KAFKA, 1, 20),
+                        ComparisonTest.run("kafka", 1, 40),
+                        ComparisonTest.run("kafka-flushed", 1, 10))))
+                .orElseThrow();
+
+        parse(chart);
+        assertThat(chart)
+                .containsSubsequence("16 KiB", "width='230.0'", "20", "width='460.0'", "40", "width='115.0'", "10")
+                .doesNotContain("Transactions");
+        assertThat(RateChart.of(COMPARISON)).isEmpty();
+    }
+
     private static void parse(String svg) throws Exception {
         DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(new InputSource(new StringReader(svg)));
     }

@@ -22,6 +22,11 @@ public final class SvgCanvas {
         this.height = height;
     }
 
+    /** Adds CSS rules, for an image that has no enclosing page. */
+    public void styleSheet(String rules) {
+        add("<style>%s</style>", escaped(rules));
+    }
+
     /** Draws a straight line. */
     public void line(double x1, double y1, double x2, double y2, String style) {
         add("<line x1='%.1f' y1='%.1f' x2='%.1f' y2='%.1f' class='%s'/>", x1, y1, x2, y2, escaped(style));
