@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The start of every hook. It ends the hook if Kubernetes will refuse the StatefulSet. FIXED has a line NAME=VALUE for each
 # value that cannot change, and the directory INSTALLED has a file for each, unless this is the first installation.
-# Chart 0.3.0 has only a node's settings there, which show two of the values.
+# An older chart has only a node's settings there, which show two of the values.
 installed() {
     if [ -f "$INSTALLED/$1" ]; then
         cat "$INSTALLED/$1"

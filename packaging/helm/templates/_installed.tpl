@@ -40,7 +40,7 @@
 {{- range $pod := $pods }}
   {{- range $volume := dig "spec" "volumes" list $pod }}
     {{- if eq $volume.name "config" }}
-      {{- /* Chart 0.3.0 has one ConfigMap and no projection. */}}
+      {{- /* An older chart has one ConfigMap and no projection. */}}
       {{- range dig "projected" "sources" (list $volume) $volume }}
         {{- $names = append $names .configMap.name }}
       {{- end }}

@@ -7,7 +7,7 @@
   {{- end }}
 {{- end }}
 {{- /*
-Chart 0.3.0's pods and its users' own read the ConfigMap with the release's name. It stays as it is while a node mounts it.
+An older chart's pods and its users' own read the ConfigMap with the release's name. It stays as it is while a node mounts it.
 Only a tool that has asked a cluster knows the kinds of its API. Any other cannot check that, so it leaves the ConfigMap alone.
 */}}
 {{- $copy := dict }}

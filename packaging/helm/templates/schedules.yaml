@@ -10,7 +10,7 @@
 {{- if and $commands (not $backup.enabled) }}
   {{- fail "backup.drill and backup.prune work on the chart's backup; set backup.enabled=true" }}
 {{- end }}
-{{- /* The defaults of values.yaml, which --reuse-values lacks if the release began with chart 0.3.0. */}}
+{{- /* The defaults of values.yaml, which --reuse-values lacks if the release began with an older chart. */}}
 {{- $schedules := dict "drill" "17 3 * * 0" "prune" "17 1 * * *" }}
 {{- range $name, $command := $commands }}
 {{- $job := merge dict (get $backup $name) (dict "schedule" (get $schedules $name) "deadlineSeconds" 43200) }}

@@ -94,7 +94,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}
             {{- if not (include "tidemark.tls" .) }}
-            # A variable, because the image of 0.5.0 would refuse the key in a file.
+            # A variable, because an older image would refuse the key in a file.
             - {name: TIDEMARK_INSECURE, value: "true"}
             {{- end }}
             {{- with .Values.jvmOptions }}

@@ -29,7 +29,7 @@ public record QuotaEntity(@Nullable String user, @Nullable String clientId) impl
                 change.getAllUsers() ? null : change.getUser(), change.hasClientId() ? change.getClientId() : null);
     }
 
-    /** Whether a change has more than a user's byte rates, which is all that release 0.2.0 understands. */
+    /** Whether a change has more than a user's byte rates, which is all that a node of level 7 understands. */
     public static boolean needsClientQuotas(QuotaChange change) {
         return change.hasClientId() || change.getAllUsers() || change.hasRequestPercentage();
     }

@@ -4,8 +4,8 @@ package io.tidemark.warning;
 import io.tidemark.v1.PlanWarning;
 
 /**
- * The only place that reads a decision from one of Tidemark's own messages. Release 0.4.0 and older send and store these without
- * a code, and so does a cluster below feature level 12. Those releases match the same phrases, so the messages must keep them.
+ * The only place that reads a decision from one of Tidemark's own messages. A cluster below feature level 12 sends and stores
+ * these without a code. Its nodes match the same phrases, so the messages must keep them.
  */
 public final class UncodedMessages {
     /** Begins the warnings that make a failover exit with 3 because of transactions. */

@@ -123,7 +123,7 @@ public enum WarningCode {
     REVERSED_LINK_UNREACHABLE(WARNING_SEVERITY_WARNING),
     /** The filter also selects this cluster's own topics, which a later switchover makes read-only here. */
     REVERSED_LINK_COPIES_MORE(WARNING_SEVERITY_WARNING),
-    /** Only from release 0.5.0: the old source's feature level is too low for what the message names. Upgrade it first. */
+    /** Only from a node that is not upgraded yet: the old source's feature level is too low for what the message names. Upgrade it first. */
     OLD_SOURCE_LEVEL_TOO_LOW(WARNING_SEVERITY_WARNING),
     /** A failback moves no writes. A switchover on the old source does. */
     WRITES_STAY_HERE(WARNING_SEVERITY_INFO),
@@ -202,7 +202,7 @@ public enum WarningCode {
     RECORDS_DELETED_WITH_TOPIC(WARNING_SEVERITY_LOSS),
     /** The restored topic hides the records of this retraction, even if it was made after the restored time. */
     RETRACTION_RESTORED(WARNING_SEVERITY_INFO),
-    /** A tool of release 0.4.0 or earlier had stopped copying these topics, as it does after a retraction. Repeat any retraction that the plan does not list. */
+    /** A backup tool that knows no retractions had stopped copying these topics, as it does after a retraction. Repeat any retraction that the plan does not list. */
     RETRACTIONS_UNKNOWN(WARNING_SEVERITY_WARNING),
     /** This cluster lacks the original topics, so their retractions since the given time may be missing. Repeat those that the plan does not list. */
     RETRACTIONS_AS_OF(WARNING_SEVERITY_INFO),
@@ -252,7 +252,7 @@ public enum WarningCode {
     PARTIAL_BACKUP_FILTERED(WARNING_SEVERITY_ERROR),
     /** The brokers' clocks differed by more than 250 ms in the backup's last 15 minutes, and the restored time is that close to its end. Pass the {@code --to-time} that the message names. */
     PARTIAL_CLOCKS_DIFFER(WARNING_SEVERITY_ERROR),
-    /** Release 0.2.0 backed up the transactions, and does not track commits. Upgrade the backup. */
+    /** A tool that does not track commits backed up the transactions. Upgrade the backup. */
     PARTIAL_OLD_BACKUP(WARNING_SEVERITY_ERROR),
     /** The cluster was rolled back while the backup had read only some partitions. Pass the {@code --to-time} that the message names. No option accepts it. */
     PARTIAL_AFTER_ROLLBACK(WARNING_SEVERITY_ERROR),

@@ -24,7 +24,7 @@ public final class RetractedSpans {
     /** Of all rows of a cluster. */
     public static final int CLUSTER_MAX_BYTES = 8 << 20;
 
-    /** The format of a row that needs its bitmaps, or a compactor that knows it. Release 0.5.0 can apply neither. */
+    /** The format of a row that needs its bitmaps, or a compactor that knows it. A node of level 12 can apply neither. */
     public static final int FORMAT = 2;
 
     /** The cause and the remedies if a change would exceed the limits of a cluster. */
@@ -39,7 +39,7 @@ public final class RetractedSpans {
         return row.getPartOf().isEmpty() ? row.getId() : row.getPartOf();
     }
 
-    /** Whether the row has anything that release 0.5.0 would drop or misread. */
+    /** Whether the row has anything that a node of level 12 would drop or misread. */
     public static boolean isNewer(Retraction row) {
         return row.getFormat() != 0
                 || row.getErased()

@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
 
 /** The spans of a selection in all its partitions, and the rows that store them. Pure. */
 final class SelectedSpans {
-    /** Up to here ranges are cheap, and copies of release 0.5.0 can store them. */
+    /** Up to here ranges are cheap, and copies at level 12 can store them. */
     private static final int FEW_RANGES = 1_000;
 
     /** Leaves room for the other fields of one change. */

@@ -47,7 +47,7 @@ final class RetractionChanges {
         return new RetractionChanges(cluster, command.change()).decide();
     }
 
-    /** Refuses to compact a topic with hidden records while a node of release 0.5.0 could let them replace the values of their keys. */
+    /** Refuses to compact a topic with hidden records while a node of level 12 could let them replace the values of their keys. */
     static Decision enforce(ClusterDraft cluster, Decision decision) {
         ClusterImage before = cluster.before();
         ClusterDelta delta = decision.delta();

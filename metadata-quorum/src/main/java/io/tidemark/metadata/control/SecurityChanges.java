@@ -126,7 +126,7 @@ final class SecurityChanges {
         return withinLimits(cluster, ACLS, ACLS_MAX);
     }
 
-    /** Ignores the fields that a voter of release 0.2.0 ignores. */
+    /** Ignores the fields that a voter of level 7 ignores. */
     static Decision alterQuotas(ClusterDraft cluster, SecurityCommands.AlterQuotas command) {
         return alterQuotas(
                 cluster,

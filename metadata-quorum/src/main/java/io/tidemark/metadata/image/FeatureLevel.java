@@ -146,7 +146,7 @@ public final class FeatureLevel {
     /** One cluster can span two sites, with {@code primary.rack}. */
     public static final int TWO_SITES = 12;
 
-    /** The level of release 0.5.0. A node sees no image below it, because the controller first migrates such a cluster. */
+    /** The level from which a rolling upgrade starts. A node sees no image below it, because the controller first migrates such a cluster. */
     public static final int OLDEST_SERVED = 12;
 
     /** The safe defaults that need every node: flushed topics, a grace after deletion, and what older nodes cannot read. */

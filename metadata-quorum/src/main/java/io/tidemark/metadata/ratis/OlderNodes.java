@@ -54,7 +54,7 @@ public final class OlderNodes {
         }
     }
 
-    /** Null if the node may start. A voter of 0.5.0 that knows no controller may not have replayed its log yet. */
+    /** Null if the node may start. A voter of level 12 that knows no controller may not have replayed its log yet. */
     static @Nullable String refusal(List<DescribeQuorumResponse> responses) {
         if (responses.stream().anyMatch(OlderNodes::isServed)) {
             return null;

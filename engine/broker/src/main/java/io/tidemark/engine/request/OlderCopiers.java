@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses the backups, restores and mirrors of releases before 0.5.0, which would show retracted records. It also refuses those of 0.5.0 the topics
+ * Refuses the backups, restores and mirrors that know no retractions, and would show retracted records. It also refuses those of level 12 the topics
  * whose retractions they cannot store. Thread-safe.
  *
- * <p>The mirror of 0.5.0 lacks that flag too. It differs from older ones only in returning the cluster's position as {@code copied_at},
+ * <p>A mirror of level 12 lacks that flag too. It differs from older ones only in returning the cluster's position as {@code copied_at},
  * once a response has given it one. So a mirror without a position gets a few responses that have no new records, and then the refusal.
  */
 final class OlderCopiers {
-    /** A node of 0.5.0 reads its own cluster's copies with this client id, and without a position. */
+    /** A node of level 12 reads its own cluster's copies with this client id, and without a position. */
     private static final String OWN_NODE = "mirror-control";
 
     /** Of every {@code CYCLE} responses, the first {@code OFFERS} get the position, because a mirror may drop a response. */
@@ -132,7 +132,7 @@ final class OlderCopiers {
         Reader reader = new Reader(context.peer(), topic.topicId(), wanted.getPartition());
         Progress progress = advance(reader, offset);
         if (offset < progress.offset()) {
-            // A mirror that was upgraded to 0.5.0 takes the position only after it has compared a batch that it has.
+            // A mirror that was upgraded to level 12 takes the position only after it has compared a batch that it has.
             return new Verdict(Allowance.ONE_BATCH, null);
         }
         if (progress.repeats() < OFFERS) {

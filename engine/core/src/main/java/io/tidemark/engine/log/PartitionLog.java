@@ -126,7 +126,7 @@ public interface PartitionLog extends Closeable {
     long flush() throws IOException;
 
     /**
-     * Like {@link #flush}, but does not block, and shares one fsync with other logs. Release 0.5.0 cannot recover what this commits.
+     * Like {@link #flush}, but does not block, and shares one fsync with other logs. A node of level 12 cannot recover what this commits.
      *
      * @return what starts the write, to be run once after many calls; null if the caller must flush the log instead
      */

@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * The producer state of a log, as the log saves it (guard G41: a cache, never the truth). It holds every producer that
  * has not expired, so the leader's {@link ProducerQuota} bounds it. In a mirror, the limits in the batches' stamps do.
  *
- * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. Releases before 0.3.0
- * neither write nor read the times, so either version opens the other's snapshots.
+ * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. A stored snapshot
+ * may lack the times.
  *
  * <p>Version 2 is written only for a log that has had transactions. It appends each producer's {@link ProducerTransaction}
  * and the {@code MarkerIndex}.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tierId that of the cluster that has taken them over
  * @param lastHeartbeat that of the prefix's own cluster at the first takeover, marked unless an operator confirmed that it had
- *     stopped. Release 0.4.0 takes a marked one for that of a cluster that has returned, and so deletes nothing either.
+ *     stopped. A reader that does not know the mark takes a marked one for that of a cluster that has returned, and so deletes nothing either.
  */
 public record Owner(String tierId, String lastHeartbeat) {
     private static final String UNCONFIRMED = "unconfirmed ";

@@ -17,10 +17,10 @@ public final class TierFormat {
     /** "TMT" and the format's version. */
     private static final int ROOT_MAGIC = 0x544D5401;
 
-    /** The version of a head with a retraction in force. Release 0.4.0 refuses it, and would otherwise deliver those records. */
+    /** The version of a head with a retraction in force. A node below level 12 refuses it, and would otherwise deliver those records. */
     private static final int RETRACTING_MAGIC = 0x544D5402;
 
-    /** Likewise for one that release 0.5.0 cannot apply. */
+    /** Likewise for one that a node of level 12 cannot apply. */
     private static final int SCATTERED_MAGIC = 0x544D5403;
 
     private static final int ROOT_HEADER_BYTES = 2 * Integer.BYTES;

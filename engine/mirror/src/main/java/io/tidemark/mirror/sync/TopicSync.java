@@ -123,7 +123,7 @@ public record TopicSync(
                 .toList();
     }
 
-    /** Takes the copies of replaced topics out of the link, so that no failover promotes them. Release 0.4.0 made such copies. */
+    /** Takes the copies of replaced topics out of the link, so that no failover promotes them. A migrated cluster can have such copies. */
     public List<TopicAlteration> discardedCopies(ClusterImage image) {
         return orphans().stream()
                 .flatMap(name -> Stream.ofNullable(image.topic(name)))

@@ -98,7 +98,7 @@ final class TimelineDraft {
         }
     }
 
-    /** Release 0.2.0 stored no mark. A response with an exact arrival time is complete until just before that time. */
+    /** A repository of version 1 has no mark. A response with an exact arrival time is complete until just before that time. */
     static @Nullable BatchMark lastBatch(Timeline timeline) {
         Timeline.Resume resume = timeline.resume();
         if (resume.lastBatch() != null || resume.leaderEpoch() < 0) {

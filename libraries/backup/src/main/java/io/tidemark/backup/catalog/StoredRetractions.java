@@ -38,7 +38,7 @@ public final class StoredRetractions {
         return entries(topic).stream().mapToLong(String::length).sum();
     }
 
-    /** Whether a topic has a retraction that release 0.5.0 would misread. */
+    /** Whether a topic has a retraction that a tool of format version 4 would misread. */
     public static boolean needsLatestFormat(TopicHistory topic) {
         return entries(topic).stream()
                 .anyMatch(entry -> decode(topic, entry).row.getFormat() != 0);

@@ -38,7 +38,7 @@ public record Timeline(
      * @param cleanedOffset tombstones below it had taken effect when the copy began
      * @param baseBytes bytes copied when the timeline first caught up, or -1 until then
      * @param bytes batch bytes copied so far
-     * @param lastBatch null if there is none, or if release 0.2.0 wrote the timeline
+     * @param lastBatch null if there is none, or if the timeline is of format version 1
      * @param transactions null if no transaction has written to the timeline
      * @param approximateTimes the times at which the batches below the approximate end offset may have arrived; null if there are
      *     none, or if an older release wrote the timeline, in which case they may have arrived at any time

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextSequence its objects below this number are either committed or abandoned
  * @param committedMs by its own clock
  * @param intervalMs how often it commits; 0 once it has finished
- * @param cluster null for a prune, and if release 0.4.0 or an earlier one made the commit
+ * @param cluster null for a prune, and in a commit below format version 4
  */
 public record Author(
         Role role,
@@ -31,7 +31,7 @@ public record Author(
      * @param brokers some addresses, as {@code HOST:PORT}
      * @param location the repository's, under which the cluster has recorded {@code reportedMs}
      * @param reportedMs the restorable points of a few topics. A cluster that later has earlier ones was rolled back.
-     * @param allowsVersion4 always true now; release 0.5.0 chooses the format version by it
+     * @param allowsVersion4 always true now; a tool of format version 4 chooses the format version by it
      * @param position in the cluster's history; null if it was not known
      */
     public record Cluster(

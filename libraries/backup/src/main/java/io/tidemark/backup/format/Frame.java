@@ -13,12 +13,12 @@ final class Frame {
     static final int FIRST_VERSION = 1;
 
     /**
-     * The version of a document. Tools before 0.5.0 refuse it, and would otherwise restore retracted records as visible. A document
+     * The version of a document. Tools of earlier versions refuse it, and would otherwise restore retracted records as visible. A document
      * of an earlier version only lacks fields.
      */
     static final int USUAL_VERSION = 4;
 
-    /** That of a document with a retraction whose bitmaps release 0.5.0 would ignore, or whose topic it would stop compacting. */
+    /** That of a document with a retraction whose bitmaps a tool of version 4 would ignore, or whose topic it would stop compacting. */
     static final int LATEST_VERSION = 5;
 
     private static final int MAGIC = 0x544d424b; // "TMBK"

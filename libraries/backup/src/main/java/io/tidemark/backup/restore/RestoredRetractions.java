@@ -48,7 +48,7 @@ final class RestoredRetractions {
     /** A backup that can read a topic renews its completeness twice in this time. */
     private static final long STALLED_MS = 5_000;
 
-    /** Whether release 0.4.0 or an earlier one made the last backup. It stores no retractions. */
+    /** Whether a tool below format version 4 made the last backup. It stores no retractions. */
     private final boolean isOfOldTool;
 
     private final Repository repository;

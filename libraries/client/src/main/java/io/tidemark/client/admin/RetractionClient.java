@@ -154,7 +154,7 @@ public final class RetractionClient implements AutoCloseable {
 
     private long submit(RetractionChange change, List<Retraction> retractions, boolean validateOnly) {
         refuseOlderCluster("change retractions");
-        // A node of release 0.5.0 would drop the bitmaps, and hide the good records between the bad ones.
+        // A node of level 12 would drop the bitmaps, and hide the good records between the bad ones.
         if (retractions.stream().anyMatch(row -> row.getFormat() != 0) && !storesLatestFormat()) {
             require(
                     ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,

@@ -57,7 +57,7 @@ public record ListenerConfig(
                 all.kerberos());
     }
 
-    /** {@code kafka.listener} accepts nodes, and may advertise a host that the node's certificate lacks, as in release 0.2.0. */
+    /** {@code kafka.listener} accepts nodes, and may advertise a host that the node's certificate lacks. */
     public ListenerTls tls(boolean kafkaOnly) {
         ListenerTls.Certificates certificates =
                 kafkaOnly ? ListenerTls.Certificates.USERS_AND_NODES : ListenerTls.Certificates.USERS;

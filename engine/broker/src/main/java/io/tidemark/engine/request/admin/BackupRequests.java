@@ -61,7 +61,7 @@ public final class BackupRequests {
             TopicImage topic = image.topics().get(Uuids.of(status.getTopicId()));
             requireOwnCopy(context, status, topic);
             long firstMs = retractionTimes(image, status).min().orElse(0);
-            // A backup tool of release 0.4.0 may have read from a broker that did not have the retraction yet.
+            // A backup tool that knows no retractions may have read from a broker that did not have the retraction yet.
             if (topic != null
                     && !status.getKeepsRetractions()
                     && firstMs > 0

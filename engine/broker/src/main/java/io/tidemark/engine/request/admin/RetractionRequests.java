@@ -147,7 +147,7 @@ public final class RetractionRequests {
                 .addAllRetractions(request.getRetractionsList())
                 .setUser(context.principal().name())
                 .build());
-        // A voter of release 0.5.0 would accept the new fields unchecked, so no refusal of them may be left to the
+        // A voter of level 12 would accept the new fields unchecked, so no refusal of them may be left to the
         // quorum.
         if (request.getValidateOnly() || request.getRetractionsList().stream().anyMatch(RetractedSpans::isNewer)) {
             CommandAnswer trial = ClusterController.decide(

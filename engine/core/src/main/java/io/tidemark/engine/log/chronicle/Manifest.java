@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param entries base offset and generation by segment number
  * @param cleanedEndOffset end of what was compacted
  * @param cleaningEndOffset how far any pass has read, finished or not. Stored only if that is further, at the end of the file,
- *     where releases before 0.4.0 ignore it.
+ *     where readers that do not know it ignore it.
  */
 record Manifest(
         LogIdentity identity,

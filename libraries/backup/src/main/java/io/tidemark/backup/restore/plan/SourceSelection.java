@@ -326,7 +326,7 @@ final class SourceSelection {
                 .toList();
     }
 
-    /** Release 0.2.0 backs up the coordinators' state like a user's topic of that name. Only the fixed settings tell them apart. */
+    /** A tool of format version 1 backs up the coordinators' state like a user's topic of that name. Only the fixed settings tell them apart. */
     private boolean isTransactionState(TopicHistory topic) {
         TopicSettings settings = topic.latest().settings();
         return settings.name().equals(ReservedNames.TRANSACTION_TOPIC)
