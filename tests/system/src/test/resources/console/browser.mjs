@@ -294,12 +294,12 @@ async function sites() {
     page.locator("tr", { hasText: name }).first().getByText(state, { exact: true }).waitFor();
   await page.goto(CONSOLE_LINK);
   await see("primary");
-  await site("west", "in sync");
+  await site("west", "In sync");
   await tablesFit();
   await check("sites");
   console.log("kill 1");
   console.log("kill 3");
-  await site("east", "down");
+  await site("east", "Down");
   await see("under-replicated");
   assert(await page.getByText("The cluster is healthy").isHidden());
   await check("site-down");
