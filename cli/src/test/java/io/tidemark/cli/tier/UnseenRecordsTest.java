@@ -130,6 +130,75 @@ class UnseenRecordsTest {
         }
     }
 
+    @Test
+    void aRepeatedSearchKeepsTheKeysForAReplicaThatIsDown() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            site.run(0, COMPACTED + " --replication-factor 3");
+            write(site, "t", "ann", "v-secret");
+            Site.eventually(() ->
+                    assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isNotEmpty());
+            site.cluster.stop(3);
+            write(site, "t", "ann", "v-latest");
+            write(site, "t", "bob", "v-kept");
+            compactTo(site, 2);
+
+            erase(site, "--key ann --repeat " + erase(site, "--key ann"));
+            site.run(3, "topic erasures t --wait --timeout 4s");
+            site.cluster.start(3);
+
+            site.run(0, WAIT);
+            assertGone(site);
+        }
+    }
+
+    @Test
+    void aRepeatedSearchOfTheSourceDoesNotClearAStandby() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            String id = eraseBehind(site, standby);
+            erase(site, "--key ann --repeat " + id);
+            standby.run(0, "mirror resume dr");
+            Site.eventually(() -> assertThat(standby.run(0, "consume t")).contains("v-kept"));
+            site.run(3, "topic erasures t --wait --timeout 5s");
+
+            erase(site, "--key ann --repeat " + id);
+
+            site.run(3, "topic erasures t --wait --timeout 5s");
+            assertThat(standby.run(3, "topic erasures t")).contains("mirror resync");
+        }
+    }
+
+    @Test
+    void aTopicRestoredWithAnOlderValueStaysReadableAndPendingUntilItIsSearched() {
+        String repo = " --repo " + directory;
+        try (Site site = new Site(null);
+                Site other = new Site(null)) {
+            site.run(0, COMPACTED);
+            write(site, "t", "ann", "v-secret");
+            site.run(0, "backup run --topic t" + repo);
+            write(site, "t", "ann", "v-latest");
+            write(site, "t", "bob", "v-kept");
+            compactTo(site, 2);
+            String first = erase(site, "--key ann");
+            site.run(0, "backup run --topic t" + repo);
+            long betweenMs = statuses(site).get(0).getRestorableUntilMs();
+            write(site, "t", "cyd", "v-latest");
+            String second = erase(site, "--key cyd");
+            site.run(0, "backup run --topic t" + repo);
+
+            other.run(0, "backup restore --release-hold --yes --to-time " + betweenMs + repo);
+            other.whileStopped(() -> {});
+
+            assertThat(other.run(0, "consume t")).contains("v-kept");
+            write(other, "t", "dan", "v-kept");
+            assertThat(other.run(3, "topic erasures t --wait --timeout 4s")).contains("--repeat");
+            erase(other, "--key ann --repeat " + first);
+            erase(other, "--key cyd --repeat " + second);
+            other.run(0, WAIT);
+            assertGone(other);
+        }
+    }
+
     /** Node 3 has not compacted the older value, which the others have. Returns an in-sync follower that has. */
     private static int compactWithoutNodeThree(Site site) {
         site.run(0, COMPACTED + " --replication-factor 3");
@@ -289,6 +358,32 @@ class UnseenRecordsTest {
             site.run(0, "topic erasures --wait --timeout 40s");
             assertThat(SECRET.filesUnder(directory)).isEmpty();
             assertGone(site);
+        }
+    }
+
+    @Test
+    void aBatchThatLostItsTrimmedRecordsDoesNotCountAsCompacted() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            site.run(0, "topic create t --partitions 1");
+            try (Producer producer = Producer.create(site.cluster.clientConfig().with("linger.ms", "60000"))) {
+                for (String key : List.of("trimmed", "kept")) {
+                    var unused = producer.send(new ProducerRecord(
+                            "t", OptionalInt.of(0), OptionalLong.empty(), bytes(key), bytes(key), List.of()));
+                }
+                producer.flush();
+            }
+            write(site, "t", "ann", "v-secret");
+            write(site, "t", "bob", "v-secret");
+            mirror(site, standby);
+            site.run(0, "topic trim t --partition 0 --before 1 --yes");
+
+            for (String key : List.of("ann", "bob")) {
+                erase(site, "--key " + key);
+                site.run(0, "topic erasures t --wait --timeout 20s");
+            }
+
+            assertGone(standby);
         }
     }
 

@@ -262,7 +262,10 @@ public final class ErasurePlan {
             ByteString topicId = topic.getTopicId();
             if (topicIds.contains(topicId) || byTopic.containsKey(topicId)) {
                 List<Retraction> own = byTopic.getOrDefault(topicId, List.of(empty(topicId, rowId)));
-                all.add(own.get(0).toBuilder()
+                Retraction first = own.get(0);
+                all.add(first.toBuilder()
+                        // This search replaces the one that it repeats, whose keys a lagging replica may still need.
+                        .setWholeKeys(first.getWholeKeys() || (!erasureId.equals(id) && selectsWholeKeys()))
                         .setSearch(ErasureSearch.newBuilder()
                                 .addAllPartitions(searched.unseen.getOrDefault(topicId, List.of()))
                                 .addAllOriginIds(RelatedTopics.lineage(topic).stream()

@@ -347,12 +347,14 @@ final class PartitionRead {
             TierRead tiered = tier;
             long compactedEndOffset =
                     Math.max(read.start().compactedEndOffset(), tiered == null ? 0 : tiered.compactedEndOffset());
+            boolean isCompacted = compactedEndOffset > 0 || topics.isCompacted(key());
             transferInfo = keepBatches
                     ? TransferInfos.of(
                             slice,
                             limits,
                             OffsetGaps.skipped(gaps, wanted.getPartition(), fetchOffset()),
-                            compactedEndOffset > 0 || topics.isCompacted(key()) ? HiddenRecords.NONE : hidden)
+                            isCompacted ? HiddenRecords.NONE : hidden,
+                            isCompacted ? 0 : limits.logStartOffset())
                     : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
             transferInfo.setCompactingEndOffset(

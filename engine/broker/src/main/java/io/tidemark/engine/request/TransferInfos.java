@@ -30,9 +30,17 @@ final class TransferInfos {
         return limits.sealed() ? info.setSealedEndOffset(limits.logEndOffset()) : info;
     }
 
-    /** For a response with the batches of a slice. The skipped offsets never had records, so they show no compaction. */
+    /**
+     * For a response with the batches of a slice. The skipped offsets never had records, so they show no compaction.
+     *
+     * @param trimmedEndOffset an erasure may have removed the records below it from the first batch
+     */
     static TransferInfo.Builder of(
-            LogSlice slice, Effect.ServeFetch limits, List<SkippedOffsets> skipped, HiddenRecords erased) {
+            LogSlice slice,
+            Effect.ServeFetch limits,
+            List<SkippedOffsets> skipped,
+            HiddenRecords erased,
+            long trimmedEndOffset) {
         TransferInfo.Builder info = at(slice.endOffset(), limits);
         slice.forEachStamped((batch, stamp) -> {
             long timeMs = Math.max(0, ArrivalStamp.timeMs(stamp));
@@ -43,7 +51,8 @@ final class TransferInfos {
             } else {
                 info.setApproximateEndOffset(RecordBatch.endOffset(batch));
             }
-            if (RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)
+            long trimmed = Math.max(0, trimmedEndOffset - RecordBatch.baseOffset(batch));
+            if (RecordBatch.count(batch) + trimmed <= RecordBatch.lastOffsetDelta(batch)
                     && !erased.mayHide(RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch))
                     && OffsetGaps.count(skipped, RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch))
                             <= RecordBatch.lastOffsetDelta(batch)) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
-import io.tidemark.engine.runtime.SteppedBroker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -9,6 +8,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.monitor.LagReader;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.ReplicaSurvey;
+import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.ErrorCode;

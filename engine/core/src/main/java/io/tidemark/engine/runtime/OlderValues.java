@@ -11,8 +11,10 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SearchedPartition;
 import io.tidemark.wire.ErasedCopies;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -26,8 +28,11 @@ final class OlderValues {
     /** The searches for whole keys that found this partition compacted. */
     private List<Search> searches = List.of();
 
-    /** The log has no older value for the erasures up to this time. */
-    private long removedMs;
+    /** The replicas have confirmed the erasures up to this time. */
+    private long confirmedMs;
+
+    /** The times of the later erasures for which this log has no older value. */
+    private final Set<Long> removed = new HashSet<>();
 
     private record Search(long timeMs, SearchedPartition log) {}
 
@@ -55,17 +60,28 @@ final class OlderValues {
         return false;
     }
 
-    /** The time of the last erasure whose older values a pass that begins now would remove; 0 if it is needed for none. */
-    long removableMs(ClusterImage image, long highWatermark) {
+    /**
+     * The times of the erasures, up to {@code lastMs}, whose older values a pass that begins now would remove. A restored log may never
+     * reach the end of one search, which must not hold back the others.
+     */
+    List<Long> removable(ClusterImage image, long highWatermark, long lastMs) {
         follow(image);
-        return searches.stream().allMatch(search -> highWatermark >= search.log.getCompactedEndOffset())
-                ? searches.stream().mapToLong(Search::timeMs).max().orElse(0)
-                : 0;
+        return removable(highWatermark, lastMs);
     }
 
-    void onRemoved(long timeMs) {
-        removedMs = Math.max(removedMs, timeMs);
-        searches = searches.stream().filter(search -> search.timeMs > removedMs).toList();
+    List<Long> removable(long highWatermark, long lastMs) {
+        return searches.stream()
+                .filter(search -> search.timeMs <= lastMs && highWatermark >= search.log.getCompactedEndOffset())
+                .map(Search::timeMs)
+                .toList();
+    }
+
+    void onRemoved(List<Long> timesMs) {
+        removed.addAll(timesMs);
+        removed.removeIf(timeMs -> timeMs <= confirmedMs);
+        searches = searches.stream()
+                .filter(search -> search.timeMs > confirmedMs && !removed.contains(search.timeMs))
+                .toList();
     }
 
     @SuppressWarnings("ReferenceEquality") // Images share a table until it changes.
@@ -77,13 +93,16 @@ final class OlderValues {
         if (!searches.isEmpty()) {
             BackupStatus status =
                     image.rows(BackupCommands.TABLE).getOrDefault(key.topicId(), BackupStatus.getDefaultInstance());
-            onRemoved(ErasedCopies.named(status, ErasedCopies.REPLICAS).getErasedUntilMs());
+            confirmedMs = Math.max(
+                    confirmedMs,
+                    ErasedCopies.named(status, ErasedCopies.REPLICAS).getErasedUntilMs());
+            onRemoved(List.of());
         }
     }
 
     void onErasures(List<Retraction> rows) {
-        searches = Erasures.searchesAfter(rows, removedMs).stream()
-                .filter(Retraction::getWholeKeys)
+        searches = Erasures.searchesAfter(rows, confirmedMs).stream()
+                .filter(row -> row.getWholeKeys() && !removed.contains(row.getTimeMs()))
                 .flatMap(row -> row.getSearch().getPartitionsList().stream()
                         .filter(log -> log.getPartition() == key.partition() && log.getCompactedEndOffset() > 0)
                         .map(log -> new Search(row.getTimeMs(), log)))

@@ -94,17 +94,17 @@ final class ReplicaErasure {
         List<Retraction> due = work.rows.stream()
                 .filter(row -> !isCurrent || !covered.contains(row))
                 .toList();
+        List<Long> older =
+                host.olderValues.removable(host.ports.image().get(), state.highWatermark(), Erasures.lastMs(work.rows));
         if (due.isEmpty()) {
+            host.olderValues.onRemoved(older);
             return "";
         }
         boolean mayStart = !isRunning && nowMs >= retryMs;
-        long olderMs = Math.min(
-                host.olderValues.removableMs(host.ports.image().get(), state.highWatermark()),
-                Erasures.lastMs(work.rows));
         if (work.searches.mustKeepKeys(host.key.partition())) {
-            if (mayStart && olderMs > 0) {
+            if (mayStart && !older.isEmpty()) {
                 Erasure olderValues = new Erasure(HiddenRecords.NONE, 0, 0, 0, batch -> false, keys(host, due));
-                start(host, owner.erasable(), olderValues, () -> host.olderValues.onRemoved(olderMs));
+                start(host, owner.erasable(), olderValues, () -> host.olderValues.onRemoved(older));
             }
             return "a replica is out of sync, and must first learn the keys from the erased records";
         }
@@ -118,9 +118,9 @@ final class ReplicaErasure {
                 ? "it has not committed offset " + (endOffset - 1) + " yet"
                 : unseen.check(host, owner.erasable(), work, nowMs);
         boolean hasAll = obstacle.isEmpty();
-        if (mayStart && (hasAll || olderMs > 0 || !begun.equals(work.rows))) {
+        if (mayStart && (hasAll || !older.isEmpty() || !begun.equals(work.rows))) {
             start(host, owner.erasable(), erasure(host, due, state), () -> {
-                host.olderValues.onRemoved(olderMs);
+                host.olderValues.onRemoved(older);
                 if (hasAll) {
                     covered = work.rows;
                     coveredEpoch = state.leaderEpoch();

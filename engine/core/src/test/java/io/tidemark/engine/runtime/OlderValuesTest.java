@@ -37,8 +37,27 @@ class OlderValuesTest {
     }
 
     @Test
+    void aSearchBeyondTheLogHoldsBackNoOther() {
+        Retraction first = row.build();
+        for (long timeMs : List.of(4L, 6L)) {
+            row.setId("b")
+                    .setTimeMs(timeMs)
+                    .getSearchBuilder()
+                    .getPartitionsBuilder(0)
+                    .setCompactedEndOffset(20);
+            OlderValues two = new OlderValues(new PartitionKey(new UUID(1, 1), 0));
+            two.onErasures(List.of(first, row.build()));
+
+            two.onRemoved(two.removable(12, 6));
+
+            assertThat(two.withholds(0, state(LEADER, 4, 12))).isFalse();
+            assertThat(two.withholds(0, state(LEADER, 4, 20))).isTrue();
+        }
+    }
+
+    @Test
     void aPassEndsTheWaitUntilTheNextErasure() {
-        values.onRemoved(5);
+        values.onRemoved(List.of(5L));
         values.onErasures(List.of(row.build()));
         assertThat(values.withholds(0, state(LEADER, 4, 12))).isFalse();
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.Retractions;
@@ -26,6 +27,7 @@ import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.wire.FieldBytes;
+import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.SpanOffsets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -161,8 +164,9 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
             String cause =
                     "the source's nodes list different ones, or its log has diverged from this copy; the mirror tries again";
             for (List<Retraction> chunk : new RetractionSync(target.image(), rows).changes(behind, this::endOffset)) {
-                List<Retraction> checked =
-                        chunk.stream().flatMap(row -> checked(row).stream()).toList();
+                List<Retraction> checked = chunk.stream()
+                        .flatMap(row -> checked(row, rows).stream())
+                        .toList();
                 cause = checked.isEmpty() ? cause : store(link, checked, cause);
             }
             RetractionSync after = new RetractionSync(target.image(), listed);
@@ -178,8 +182,10 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
     /**
      * A log learns the keys of an erasure from its own erased records, which no transfer returns any more. Notes the partitions that
      * have older records but not those. Empty while a partition cannot be read.
+     *
+     * @param theirs the source's rows
      */
-    private Optional<Retraction> checked(Retraction row) {
+    private Optional<Retraction> checked(Retraction row, List<Retraction> theirs) {
         TopicImage copy = target.image().topics().get(Uuids.of(row.getTopicId()));
         if (copy == null || !row.hasSearch() || !row.getWholeKeys()) {
             return Optional.of(row);
@@ -204,7 +210,36 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
         } catch (LinkException offline) {
             return Optional.empty();
         }
+        // This search replaces those that it repeats, but it has not seen this copy either.
+        for (Retraction earlier : repeatedBy(row, RetractionSync.sourceId(copy), theirs)) {
+            Optional<Retraction> here =
+                    checked(earlier.toBuilder().setTopicId(row.getTopicId()).build(), List.of());
+            if (here.isEmpty()) {
+                return here;
+            }
+            Set<Integer> missed = lacking(here.get());
+            missed.removeAll(lacking(earlier));
+            checked.getSearchBuilder().getPartitionsBuilderList().stream()
+                    .filter(log -> missed.contains(log.getPartition()))
+                    .forEach(log -> log.setLacksReplacements(true));
+        }
         return Optional.of(checked.build());
+    }
+
+    private static List<Retraction> repeatedBy(Retraction row, ByteString sourceId, List<Retraction> theirs) {
+        return theirs.stream()
+                .filter(other -> other.hasSearch()
+                        && other.getTopicId().equals(sourceId)
+                        && other.getTimeMs() < row.getTimeMs()
+                        && RetractedSpans.idOf(other).equals(RetractedSpans.idOf(row)))
+                .toList();
+    }
+
+    private static Set<Integer> lacking(Retraction row) {
+        return row.getSearch().getPartitionsList().stream()
+                .filter(SearchedPartition::getLacksReplacements)
+                .map(SearchedPartition::getPartition)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static boolean hasMissed(FetchedPartition read, long offset) {

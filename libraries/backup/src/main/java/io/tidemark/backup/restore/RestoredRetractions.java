@@ -174,6 +174,15 @@ final class RestoredRetractions {
         Retraction.Builder part = row.toBuilder().clearSpans();
         if (row.hasSearch() && repository.wasSearched(topic.sourceId(), RetractedSpans.idOf(row))) {
             part.clearSearch();
+        } else if (row.hasSearch()) {
+            // No backup reads an erased record, so the restored log may be unable to learn the keys, however far it
+            // reaches.
+            part.getSearchBuilder().getPartitionsBuilderList().stream()
+                    .filter(log -> log.getCompactedEndOffset() > 0
+                            && log.getPartition() < topic.partitions().size())
+                    .filter(log -> row.getWholeKeys()
+                            || topic.partitions().get(log.getPartition()).endOffset() < log.getCompactedEndOffset())
+                    .forEach(log -> log.setLacksReplacements(true));
         }
         for (RetractedSpan span : row.getSpansList()) {
             if (span.getPartition() < topic.partitions().size()) {
