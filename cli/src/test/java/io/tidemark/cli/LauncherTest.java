@@ -7,13 +7,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LauncherTest {
     private static final Path SOURCE = Path.of(System.getProperty("tidemark.source", ".."));
@@ -185,6 +189,29 @@ class LauncherTest {
         assertThat(run(launcher, java17, "backup", "restore").output().contains("UseTransparentHugePages"))
                 .isEqualTo(hasLargePages);
         assertThat(client).doesNotContain("UseTransparentHugePages");
+    }
+
+    /** Root builds the class archive, and the service's user reads it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"archive-classes", "cluster install"})
+    void buildsTheClassArchiveForEveryUserUnderAStrictUmask(String command) throws Exception {
+        Path java = fakeJava("17");
+        Files.writeString(java.resolve("bin/java"), """
+                #!/bin/sh
+                for word; do case $word in -Dtidemark.archives=*) mkdir -p "${word#*=}" ;; esac; done
+                """);
+        Path launcher = unpackedDistribution();
+        Path strict = Files.writeString(directory.resolve("strict"), "umask 077; exec bash \"$1\" " + command);
+
+        Ended ended = run(strict, Map.of("JAVA_HOME", java.toString(), "PATH", BARE_PATH), launcher.toString());
+
+        assertThat(ended.exitCode()).as(ended.output()).isZero();
+        try (Stream<Path> archives = Files.walk(launcher.resolveSibling("cds"))) {
+            assertThat(archives.toList())
+                    .hasSize(2)
+                    .allSatisfy(each -> assertThat(Files.getPosixFilePermissions(each))
+                            .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x")));
+        }
     }
 
     @Test
