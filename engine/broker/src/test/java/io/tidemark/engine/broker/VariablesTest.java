@@ -59,6 +59,8 @@ class VariablesTest {
             KAFKA_DELEGATION_TOKEN_SECRET_KEY=hidden               | has no equivalent
             KAFKA_LISTENER_NAME_OUT_PLAIN_SASL_JAAS_CONFIG=hidden  | a listener can set
             KAFKA_BROKER_RACK=${STRIMZI_RACK_ID}                   | do not expand
+            KAFKA_BROKER_RACK=$(NODE_ZONE)                         | do not expand
+            KAFKA_BROKER_RACK=$NODE_ZONE                           | do not expand
             """)
     void aProtectionThatWouldBeMissingStopsTheNode(String variable, String advice) {
         assertThatThrownBy(() -> load(variable))

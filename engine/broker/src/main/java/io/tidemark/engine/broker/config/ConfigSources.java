@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Merges a node's file, environment and overrides, and reports all their problems together. */
 public final class ConfigSources {
     private static final int PROBLEMS_SHOWN_MAX = 100;
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}]+}");
+
+    /** Kubernetes leaves {@code $(NAME)} as it is if it cannot resolve it, and Docker's files of variables expand nothing. */
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}]+}|\\$\\(\\w+\\)|^\\$[A-Z_][A-Z0-9_]*$");
 
     private final Map<String, String> values = new TreeMap<>();
     private final Map<String, String> origins = new TreeMap<>();
@@ -130,7 +132,7 @@ public final class ConfigSources {
     private String checked(String name, String value) {
         // In mapping rules, it names a group of the pattern.
         if (!name.endsWith(".rules") && REFERENCE.matcher(value).find()) {
-            problems.add(origins.get(name) + ": " + name + " has a reference of the form ${NAME}, which nodes do not"
+            problems.add(origins.get(name) + ": " + name + " has a reference such as ${NAME}, which nodes do not"
                     + " expand; write the value itself, or set it in a variable that starts with TIDEMARK_");
             return value;
         }
