@@ -221,7 +221,7 @@ class ConsoleTest {
         }
 
         Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(ADMIN.get("groups"))
-                .containsPattern("at-0[^}]*\"lag\":\"4\"")
+                .containsPattern("at-0[^}]*\"lag\":\"1\"")
                 .containsPattern("at-1[^}]*\"lag\":\"0\"")
                 .containsPattern("at-2[^}]*\"lag\":\"0\""));
     }
