@@ -127,7 +127,7 @@ final class LeaderTrims {
         return false;
     }
 
-    /** Responds to deletions that the entire maximal ISR has applied. */
+    /** Responds to deletions that every possible successor has applied. */
     void complete(Effects out) {
         take(
                 deletion -> isCarriedOutEverywhere(deletion.logStartOffset),
@@ -170,8 +170,11 @@ final class LeaderTrims {
         if (!leadership.isLeaseValid() || log.tier().awaitsStart(logStartOffset)) {
             return false;
         }
+        // Below the minimum, replicas outside the ISR stay eligible.
+        boolean anyMayLead = leadership.isBelowMinimum();
         for (ReplicaProgress progress : leadership.followers.all()) {
-            if (leadership.isr.isMaximal(progress.replica) && progress.logStartOffset() < logStartOffset) {
+            if ((anyMayLead || leadership.isr.isMaximal(progress.replica))
+                    && progress.logStartOffset() < logStartOffset) {
                 return false;
             }
         }
