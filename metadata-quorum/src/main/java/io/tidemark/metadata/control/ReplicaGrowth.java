@@ -109,6 +109,9 @@ public final class ReplicaGrowth {
             boolean isBalancers = image.rows(Sites.ADOPTIONS).containsKey(new PartitionKey(topicId, number));
             return isBalancers || !sites.isHalved(target) ? partition.replicas() : sites.ordered(target);
         }
+        // The first replica is the preferred leader. Without this, the first broker would keep every leadership.
+        Collections.sort(target);
+        Collections.rotate(target, Math.floorMod(topicId.hashCode(), target.size()) + number);
         // The controller would refuse a target in too few racks.
         int minRacks = Math.min(TopicConfigs.of(image, topicId).get(TopicConfigs.MIN_IN_SYNC_RACKS), target.size());
         long racks =

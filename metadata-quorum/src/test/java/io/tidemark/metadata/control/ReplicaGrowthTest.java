@@ -23,7 +23,18 @@ class ReplicaGrowthTest {
 
         join(1, 2, 3);
 
-        assertThat(ReplicaGrowth.due(cluster.image)).containsExactly(new ReplicaChange(P0, List.of(0, 1, 2)));
+        cluster.ok(new ReassignPartitions(ReplicaGrowth.due(cluster.image)));
+        assertThat(cluster.p0().target()).containsExactlyInAnyOrder(0, 1, 2);
+    }
+
+    @Test
+    void theNewBrokersBecomePreferredLeadersToo() {
+        create(6, 3);
+        join(1, 2);
+
+        assertThat(ReplicaGrowth.due(cluster.image))
+                .extracting(change -> change.replicas().get(0))
+                .containsExactlyInAnyOrder(0, 0, 1, 1, 2, 2);
     }
 
     @Test
