@@ -97,12 +97,10 @@ final class Outputs {
     }
 
     private static void addPaths(Set<String> paths, String path, JsonElement value) {
+        paths.add(path);
         if (value instanceof JsonPrimitive primitive) {
             paths.add(path + (primitive.isString() ? " string" : primitive.isNumber() ? " number" : " boolean"));
-            return;
-        }
-        paths.add(path);
-        if (value.isJsonObject()) {
+        } else if (value.isJsonObject()) {
             value.getAsJsonObject().asMap().forEach((key, child) -> addPaths(paths, path + "." + key, child));
         } else if (value.isJsonArray()) {
             value.getAsJsonArray().forEach(element -> addPaths(paths, path + "[]", element));

@@ -78,4 +78,14 @@ class ReleasedSurfaceTest {
 
         assertThat(released.breaksIn(current)).containsExactly("A lost removed", "A now requires new", "B is gone");
     }
+
+    @Test
+    void aKeyThatWasNullMayGetAValueButMayNotDisappear() {
+        Surface released = new Surface();
+        Outputs.addJson(released.of("A"), "{filled: null, removed: null, retyped: 1}");
+        Surface current = new Surface();
+        Outputs.addJson(current.of("A"), "{filled: 1, retyped: one}");
+
+        assertThat(released.breaksIn(current)).containsExactly("A lost $.removed", "A lost $.retyped number");
+    }
 }
