@@ -2,6 +2,7 @@
 package io.tidemark.config;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -108,7 +109,12 @@ public final class Settings {
 
     /** Returns the known name that equals this one, or differs from it by a typo. */
     public Optional<String> closest(String name) {
-        return byName.keySet().stream()
+        return closest(name, byName.keySet());
+    }
+
+    /** The same among other names. Of two that are equally close, the earlier one wins. */
+    public static Optional<String> closest(String name, Collection<String> names) {
+        return names.stream()
                 .filter(known ->
                         Math.abs(known.length() - name.length()) <= TYPOS_MAX && editDistance(known, name) <= TYPOS_MAX)
                 .min(Comparator.comparingInt(known -> editDistance(known, name)));

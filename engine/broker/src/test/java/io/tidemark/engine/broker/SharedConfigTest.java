@@ -91,6 +91,21 @@ class SharedConfigTest {
     }
 
     @Test
+    void aNearMissOfKafkasOwnNameIsReportedToo() {
+        Map<String, String> environment = Map.of(
+                "KAFKA_LOG_RETENTION_HOUR", "1",
+                "TIDEMARK_LOG_CLEANUP_POLICI", "compact",
+                "KAFKA_PORT", "tcp://10.0.0.1:9092",
+                "KAFKA_OPTS", "",
+                "KAFKA_HOME", "/opt/kafka");
+
+        assertThat(NodeConfig.ignoredVariables(environment))
+                .containsExactly(
+                        "the variable KAFKA_LOG_RETENTION_HOUR has no effect; did you mean KAFKA_LOG_RETENTION_HOURS?",
+                        "the variable TIDEMARK_LOG_CLEANUP_POLICI has no effect; did you mean KAFKA_LOG_CLEANUP_POLICY?");
+    }
+
+    @Test
     void variablesThatOnlyResembleASettingAreReported() {
         Map<String, String> environment = Map.of(
                 "TIDEMARK_ADVERTISED_LISTENER", "a:1",

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker.config;
 
+import io.tidemark.config.Setting;
+import io.tidemark.config.Settings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Finds the settings among environment variables, which are named as in Kafka's images. Any other variable is no error, because the
@@ -46,13 +49,19 @@ public final class Variables {
                 .sorted()
                 .filter(variable -> keyOf(variable).isEmpty())
                 .flatMap(variable -> unprefixed(variable)
-                        .flatMap(name -> ConfigKey.ALL.closest(dotted(name)))
+                        .flatMap(name -> ConfigKey.ALL
+                                .closest(dotted(name))
+                                .or(() -> Settings.closest(dotted(name), new TreeSet<>(KafkaDefaults.names()))))
                         .filter(meant -> !set.containsKey(meant))
-                        .map(ConfigKey.ALL::named)
-                        .map(meant -> "the variable " + variable + " has no effect; did you mean "
-                                + ConfigKey.variable(meant) + "?")
+                        .map(meant ->
+                                "the variable " + variable + " has no effect; did you mean " + variableOf(meant) + "?")
                         .stream())
                 .toList();
+    }
+
+    private static String variableOf(String key) {
+        Setting<?> own = ConfigKey.ALL.named(key);
+        return own == null ? "KAFKA_" + key.toUpperCase(Locale.ROOT).replace('.', '_') : ConfigKey.variable(own);
     }
 
     private static Optional<String> unprefixed(String variable) {
