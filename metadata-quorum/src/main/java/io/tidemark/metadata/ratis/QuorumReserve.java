@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -47,15 +47,12 @@ final class QuorumReserve {
     }
 
     /** Reads the free bytes of a directory's file system; unlimited when that fails. */
-    static LongSupplier usableBytes(Path directory) throws IOException {
-        FileStore store = Files.getFileStore(directory);
+    static LongSupplier usableBytes(Path directory) {
+        // A FileStore needs an entry in the mount table, which a chroot may lack.
+        File volume = directory.toFile();
         return () -> {
-            try {
-                return store.getUsableSpace();
-            } catch (IOException e) {
-                LOG.debug("Failed to read the free space of {}", directory, e);
-                return Long.MAX_VALUE;
-            }
+            long bytes = volume.getUsableSpace();
+            return bytes == 0 && volume.getTotalSpace() == 0 ? Long.MAX_VALUE : bytes;
         };
     }
 

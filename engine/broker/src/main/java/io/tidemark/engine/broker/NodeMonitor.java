@@ -15,7 +15,6 @@ import io.tidemark.metadata.ratis.QuorumNode;
 import io.tidemark.metadata.ratis.VoterLag;
 import io.tidemark.metadata.remote.QuorumView;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -84,7 +83,7 @@ record NodeMonitor(
     }
 
     private Optional<Samples> disk() throws IOException {
-        var store = Files.getFileStore(config.dataDirectory());
+        var store = config.dataDirectory().toFile();
         Samples out = new Samples();
         out.add(Metric.DISK_FREE_BYTES, store.getUsableSpace());
         out.add(Metric.DISK_SIZE_BYTES, store.getTotalSpace());
