@@ -51,7 +51,10 @@ public final class DoctorCommand implements Callable<Integer> {
             description = "List every finding and topic instead of summarizing repeated ones. JSON is always complete.")
     private boolean all;
 
-    @Option(names = "--allow-no-backup", description = "Do not count it as an error that no topic has a recent backup.")
+    @Option(
+            names = "--allow-no-backup",
+            description =
+                    "Do not count it as an error that no topic has a recent backup, or that a continuous one has stopped.")
     private boolean allowsNoBackup;
 
     @Mixin

@@ -121,6 +121,10 @@ final class BackupCheckup {
         return backups.getSupported();
     }
 
+    boolean hasStopped(TopicDescription topic) {
+        return CopyReports.hasStopped(status(topic), backups.getWallTimeMs(), maxAge.toMillis());
+    }
+
     boolean isRecent(TopicDescription topic) {
         return isRecent(status(topic).getRestorableUntilMs());
     }

@@ -47,7 +47,7 @@ public enum FindingCode {
     TOPIC_WRITTEN_WITHOUT_ACKS_ALL(Severity.WARNING),
     /** Which failures a topic tolerates. */
     TOPIC_FAULT_TOLERANCE(Severity.INFO),
-    /** No topic has a recent backup, in a cluster that other machines can reach. */
+    /** No topic has a recent backup, or a continuous backup has stopped, in a cluster that other machines can reach. */
     CLUSTER_NOT_BACKED_UP(Severity.ERROR),
     /** No other cluster mirrors this one, so a lost site has to be restored from the backup. */
     CLUSTER_NOT_MIRRORED(Severity.INFO),

@@ -5,6 +5,7 @@ import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
+import io.tidemark.warning.Names;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,10 @@ record RecoveryCheckup(BackupCheckup backups, boolean hasMirrors, DescribeCluste
                         !ReservedNames.isInternalTopic(topic.getName()) && !DrillTopics.isDrillTopic(topic.getName()))
                 .filter(topic -> !isCopy(topic) && topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING)
                 .toList();
+        List<String> stopped = topics.stream()
+                .filter(backups::hasStopped)
+                .map(TopicDescription::getName)
+                .toList();
         List<Finding> all = new ArrayList<>(findings);
         if (!own.isEmpty() && own.stream().noneMatch(backups::isRecent)) {
             if (!isLocal()) {
@@ -40,6 +45,13 @@ record RecoveryCheckup(BackupCheckup backups, boolean hasMirrors, DescribeCluste
                         "has no recent backup of any topic, so nothing undoes a deletion or the loss of its disks",
                         "start 'tidemark backup run --follow', or read the log of the one that should run"));
             }
+        } else if (!stopped.isEmpty() && !isLocal()) {
+            all.add(new Finding(
+                    FindingCode.CLUSTER_NOT_BACKED_UP,
+                    Resource.CLUSTER,
+                    "has a continuous backup that has stopped reporting, so it may lack the new records of "
+                            + Names.brief(stopped),
+                    "read its log, as with 'journalctl -u tidemark-backup', and start it again"));
         } else if (!hasMirrors
                 && topics.stream().noneMatch(RecoveryCheckup::isCopy)
                 && (!own.isEmpty() || !isLocal())) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoveryCheckupTest {
@@ -43,6 +44,16 @@ class RecoveryCheckupTest {
         assertThat(codes()).isEmpty();
         add("orders", 0);
         assertThat(codes()).containsExactly(TOPIC_NOT_MIRRORED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "-1, true", "-2000, false"})
+    void aContinuousBackupThatFallsSilentIsAnErrorForAsLongAsItsLastPointWouldPass(long dueInMs, boolean isError) {
+        add("orders", NOW_MS);
+        add("other", NOW_MS);
+        recorded.getStatusesBuilder(0).setNextReportDueMs(NOW_MS + dueInMs);
+
+        assertThat(codes().contains(CLUSTER_NOT_BACKED_UP)).isEqualTo(isError);
     }
 
     @Test

@@ -53,6 +53,7 @@ public final class BackupCommands {
      * @param failover null to keep the recorded failover drill
      * @param locationId identifies the reporting repository's location, whose earlier time is replaced even by 0
      * @param prune null to keep the recorded prune
+     * @param nextReportWithinMs 0 to keep the recorded deadline of a continuous backup
      */
     public record Result(
             UUID topicId,
@@ -63,7 +64,22 @@ public final class BackupCommands {
             @Nullable Drill failover,
             @Nullable UUID locationId,
             @Nullable Drill prune,
-            @Nullable ErasedCopy erased) {
+            @Nullable ErasedCopy erased,
+            long nextReportWithinMs) {
+        /** Not from a continuous backup. */
+        public Result(
+                UUID topicId,
+                long restorableUntilMs,
+                @Nullable Drill drill,
+                @Nullable Copy copy,
+                @Nullable Drill leaderLoss,
+                @Nullable Drill failover,
+                @Nullable UUID locationId,
+                @Nullable Drill prune,
+                @Nullable ErasedCopy erased) {
+            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, prune, erased, 0);
+        }
+
         /** Without a report on erasures. */
         public Result(
                 UUID topicId,
@@ -86,7 +102,8 @@ public final class BackupCommands {
         public BackupStatus toRow() {
             BackupStatus.Builder row = BackupStatus.newBuilder()
                     .setTopicId(IdCodec.write(topicId))
-                    .setRestorableUntilMs(restorableUntilMs);
+                    .setRestorableUntilMs(restorableUntilMs)
+                    .setNextReportWithinMs(nextReportWithinMs);
             if (locationId != null) {
                 row.setLocationId(IdCodec.write(locationId));
             }
@@ -146,7 +163,8 @@ public final class BackupCommands {
                     status.hasFailoverDrill() ? Drill.of(status.getFailoverDrill()) : null,
                     status.getLocationId().isEmpty() ? null : IdCodec.read(status.getLocationId(), "location id"),
                     status.hasPrune() ? Drill.of(status.getPrune()) : null,
-                    status.getCopiesCount() > 0 ? readErased(status.getCopies(0)) : null));
+                    status.getCopiesCount() > 0 ? readErased(status.getCopies(0)) : null,
+                    status.getNextReportWithinMs()));
         }
         return new RecordBackups(List.copyOf(results));
     }

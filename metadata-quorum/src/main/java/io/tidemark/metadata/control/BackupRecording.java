@@ -51,6 +51,10 @@ final class BackupRecording {
                 }
                 if (cluster.before().featureLevel() >= FeatureLevel.SAFE_DEFAULTS) {
                     after = ErasureRecording.record(cluster, topic, after, result.toRow());
+                    if (result.nextReportWithinMs() > 0) {
+                        long dueMs = cluster.timeMs() + Math.min(result.nextReportWithinMs(), Integer.MAX_VALUE);
+                        after = after.toBuilder().setNextReportDueMs(dueMs).build();
+                    }
                 }
                 if (!after.equals(before)) {
                     rows.put(result.topicId(), after);

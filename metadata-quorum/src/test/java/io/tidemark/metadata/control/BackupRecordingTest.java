@@ -9,6 +9,7 @@ import io.tidemark.metadata.command.BackupCommands.Drill;
 import io.tidemark.metadata.command.BackupCommands.Result;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -117,6 +118,22 @@ class BackupRecordingTest {
     private void recordFrom(int location, long untilMs) {
         apply(new BackupCommands.RecordBackups(
                 List.of(new Result(topicId, untilMs, null, null, null, null, new UUID(7, location), null))));
+    }
+
+    @Test
+    void onlyAContinuousBackupMovesItsDeadline() throws MetadataFormatException {
+        BackupStatus report = BackupStatus.newBuilder()
+                .setTopicId(new Result(topicId, 0, null, null, null, null, null, null)
+                        .toRow()
+                        .getTopicId())
+                .setRestorableUntilMs(100)
+                .setNextReportWithinMs(300)
+                .build();
+        apply(BackupCommands.read(
+                RecordBackupsRequest.newBuilder().addStatuses(report).build()));
+        recordFrom(1, 200);
+
+        assertThat(row().getNextReportDueMs()).isEqualTo(NOW_MS + 300);
     }
 
     @Test

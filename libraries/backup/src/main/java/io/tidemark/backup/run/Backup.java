@@ -22,6 +22,7 @@ import io.tidemark.warning.Warnings;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -88,6 +89,7 @@ public final class Backup implements AutoCloseable {
         UserCapture.requireProtection(options);
         Outages outages = new Outages(options, stop, continuously);
         store.onRetry(outages::onStoreRetry);
+        source.promiseReports(continuously ? ClusterReport.silenceMaxMs(options.intervalMs) : 0);
         String clusterId = outages.outlast(source::clusterId);
         Map<UUID, TopicSettings> topics = outages.outlast(source::topics);
         boolean hidesGroups = outages.outlast(() -> source.isHidden(TopicSettings.GROUP_OFFSETS));
@@ -96,7 +98,7 @@ public final class Backup implements AutoCloseable {
         ClusterReport report =
                 outages.outlast(() -> new ClusterReport(source, store, topics.keySet(), options.listener));
         try {
-            Repository repository = open(outages, clusterId, report);
+            Repository repository = open(outages, clusterId, topics.keySet(), report);
             try (BackupLoop loop = new BackupLoop(
                     source,
                     new Recorder(takeRole(repository), options, outages),
@@ -199,7 +201,7 @@ public final class Backup implements AutoCloseable {
                 .forEach(options.listener::onFinding);
     }
 
-    private Repository open(Outages outages, String clusterId, ClusterReport report) {
+    private Repository open(Outages outages, String clusterId, Set<UUID> listed, ClusterReport report) {
         ObjectStore store = new RetryingStore(this.store, outages);
         boolean isNew = store.find(Layout.CONFIG).isEmpty();
         // A backup that has lost its volume must not continue in the mount point.
@@ -220,7 +222,18 @@ public final class Backup implements AutoCloseable {
         if (isNew) {
             options.listener.onCreated(store.location());
         }
-        report.compare(repository.state().toCatalog(), isNew);
+        Catalog catalog = repository.state().toCatalog();
+        Author.Position position = repository
+                .state()
+                .author(Author.Role.BACKUP)
+                .map(Author::cluster)
+                .map(Author.Cluster::position)
+                .orElse(null);
+        // Before the first write, so that a refused backup neither fences the right one nor adds a commit at each
+        // restart.
+        outages.outlast(
+                () -> new LostMetadata(source, options, repository.acls()).requireNone(position, catalog, listed));
+        report.compare(catalog, isNew);
         return repository;
     }
 

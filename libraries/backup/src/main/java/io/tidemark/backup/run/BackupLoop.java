@@ -18,6 +18,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.ReadThrottle;
+import io.tidemark.v1.Acl;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicState;
@@ -74,7 +75,7 @@ final class BackupLoop implements AutoCloseable {
         this.options = options;
         this.stop = stop;
         this.report = report;
-        this.witness = new ClusterWitness(source, recorder.writer());
+        this.witness = new ClusterWitness(source, recorder.writer(), options);
         this.progress = progress;
         this.recorder = recorder;
         this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
@@ -272,14 +273,17 @@ final class BackupLoop implements AutoCloseable {
             Map<UUID, TopicSettings> topics = source.topics();
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
-            requireSameHistory(topics.keySet());
-            witness.check(topics.keySet(), capture);
             List<MissedTopic> found = findMissed(topics, afterMs);
             List<Retraction> retractions = source.retractions();
-            groupConfigs.save(beforeMs);
+            Runnable saveGroupConfigs = groupConfigs.read(beforeMs);
+            Optional<List<Acl>> currentAcls = source.acls();
+            Runnable saveUsers = users.read(beforeMs);
+            // Only a check after the reads shows that they are all from the repository's history.
+            witness.check(topics.keySet(), capture);
+            saveGroupConfigs.run();
             topics = hidden.onListing(capture.catalog(), topics);
-            source.acls().ifPresent(current -> acls.save(beforeMs, current));
-            users.save(beforeMs);
+            currentAcls.ifPresent(current -> acls.save(beforeMs, current));
+            saveUsers.run();
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             capture.onDescribed(source::description, found, afterMs);
             capture.onRetractions(retractions, source::description, beforeMs);
@@ -316,24 +320,6 @@ final class BackupLoop implements AutoCloseable {
                                 + "; grant Read on it, or leave it out of the topic filter",
                         Outcome.NOT_WRITTEN);
             }
-        }
-    }
-
-    /**
-     * A cluster that is formatted again may keep its id. Its backup would record every topic as deleted, and a prune would
-     * remove them. The topic of group offsets reveals this, because nobody can delete it.
-     */
-    private void requireSameHistory(Set<UUID> listed) {
-        List<TopicHistory> active = capture.catalog().topics().stream()
-                .filter(TopicHistory::isActive)
-                .toList();
-        if (active.stream().anyMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))
-                && active.stream().noneMatch(topic -> listed.contains(topic.id()))) {
-            throw new BackupException(
-                    BackupException.Kind.WRONG_CLUSTER,
-                    "The cluster has none of the repository's topics, not even " + TopicSettings.GROUP_OFFSETS
-                            + ", so it was created again under the same id. Restore from this repository, and back up"
-                            + " to a new location.");
         }
     }
 

@@ -28,6 +28,7 @@ public final class BackupOptions {
     boolean singleWriter;
     boolean create = true;
     boolean startsAgain;
+    boolean acceptsRollback;
     boolean acceptsHiddenGroups;
     boolean includesUsers;
     boolean includesQuotas;
@@ -120,6 +121,11 @@ public final class BackupOptions {
         return copy(copy -> copy.startsAgain = ifEmptied);
     }
 
+    /** Whether to record as deleted the topics, users, ACLs and quotas that the cluster has lost with its metadata, instead of failing. */
+    public BackupOptions withRollback(boolean accepted) {
+        return copy(copy -> copy.acceptsRollback = accepted);
+    }
+
     public BackupOptions withListener(BackupListener receiver) {
         return copy(copy -> copy.listener = receiver);
     }
@@ -147,6 +153,7 @@ public final class BackupOptions {
         copy.singleWriter = singleWriter;
         copy.create = create;
         copy.startsAgain = startsAgain;
+        copy.acceptsRollback = acceptsRollback;
         copy.acceptsHiddenGroups = acceptsHiddenGroups;
         copy.includesUsers = includesUsers;
         copy.includesQuotas = includesQuotas;

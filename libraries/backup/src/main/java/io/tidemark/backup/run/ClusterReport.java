@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 
 /** Keeps the cluster's record of one location's restorable points equal to what the repository there holds. */
 final class ClusterReport {
-    private static final long EVERY_MS = 300_000;
+    private static final long EVERY_MS = 120_000;
+    private static final long GRACE_MS = 60_000;
 
     private final BackupSource source;
     private final String location;
@@ -50,6 +51,11 @@ final class ClusterReport {
         this.recordedAsResolved =
                 new HashSet<>(isLinked() ? source.reported(resolved).keySet() : Set.of());
         recordedAsResolved.retainAll(visibleTopics);
+    }
+
+    /** The silence after which a continuous backup counts as stopped. It allows for one report that fails. */
+    static long silenceMaxMs(long intervalMs) {
+        return 2 * Math.max(EVERY_MS, intervalMs) + GRACE_MS;
     }
 
     private boolean isLinked() {

@@ -32,9 +32,11 @@ final class ClusterWitness {
 
     private final BackupSource source;
     private final RepositoryWriter writer;
+    private final LostMetadata lost;
     private Author.Cluster seen;
 
-    ClusterWitness(BackupSource source, RepositoryWriter writer) {
+    ClusterWitness(BackupSource source, RepositoryWriter writer, BackupOptions options) {
+        this.lost = new LostMetadata(source, options, writer.acls());
         this.source = source;
         this.writer = writer;
         this.seen = writer.state()
@@ -43,19 +45,15 @@ final class ClusterWitness {
                 .orElse(new Author.Cluster(List.of(), "", Map.of(), false, null));
     }
 
-    /** Follows a listing, and precedes the next report. The capture's next commit has both the findings and the new evidence. */
+    /** Follows a listing, and precedes its saving and the next report. The capture's next commit has both the findings and the new evidence. */
     void check(Set<UUID> listed, Capture capture) {
-        checkHistory(capture);
+        checkHistory(listed, capture);
         checkReports(listed).ifPresent(capture::onRollback);
     }
 
-    private void checkHistory(Capture capture) {
+    private void checkHistory(Set<UUID> listed, Capture capture) {
         Author.Position known = Objects.requireNonNullElse(seen.position(), new Author.Position(0, 0, 0));
-        ClusterHistory history = source.history(HistoryPosition.newBuilder()
-                .setTermId(known.termId())
-                .setTermStartedMs(known.termStartedMs())
-                .setIndex(known.index())
-                .build());
+        ClusterHistory history = lost.requireNone(seen.position(), capture.catalog(), listed);
         if (history.hasRollback()) {
             ControllerTerm term = history.getRollback();
             // The lost history lasted at least until the previous listing, so no earlier restart was the rollback.

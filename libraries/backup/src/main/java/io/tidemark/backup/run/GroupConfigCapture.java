@@ -21,8 +21,13 @@ final class GroupConfigCapture {
         this.writer = writer;
     }
 
-    void save(long nowMs) {
+    /** Returns the action that saves what was read. */
+    Runnable read(long nowMs) {
         ListGroupConfigsResponse current = source.groupConfigs();
+        return () -> save(nowMs, current);
+    }
+
+    private void save(long nowMs, ListGroupConfigsResponse current) {
         if (!current.getSupported() || current.equals(saved)) {
             return;
         }

@@ -52,7 +52,8 @@ final class UserCapture {
                 || (options.includesQuotas && WarningCode.QUOTAS_NOT_INCLUDED.isCodeOf(exclusion));
     }
 
-    void save(long nowMs) {
+    /** Returns the action that saves what was read. */
+    Runnable read(long nowMs) {
         List<UserRecord> users = options.includesUsers
                 ? read(
                         WarningCode.USERS_NOT_READ,
@@ -63,6 +64,10 @@ final class UserCapture {
         List<Quota> quotas = options.includesQuotas
                 ? read(WarningCode.QUOTAS_NOT_READ, "Quotas", source::quotas, "DescribeConfigs on the cluster")
                 : null;
+        return () -> save(nowMs, users, quotas);
+    }
+
+    private void save(long nowMs, @Nullable List<UserRecord> users, @Nullable List<Quota> quotas) {
         history.saveUsers(nowMs, users, quotas);
         List<String> withheld = Objects.requireNonNullElse(users, List.<UserRecord>of()).stream()
                 .filter(user -> user.getVerifiersCount() == 0)

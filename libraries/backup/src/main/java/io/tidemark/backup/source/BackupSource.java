@@ -234,6 +234,9 @@ public interface BackupSource extends AutoCloseable {
         }
     }
 
+    /** Makes each later report announce another within this time, so that the cluster notices a backup that has stopped. */
+    default void promiseReports(long withinMs) {}
+
     /** The times that the cluster has recorded for the repository at a location; 0 for one that was withdrawn. */
     default Map<UUID, Long> reported(String location) {
         return Map.of();

@@ -69,6 +69,7 @@ public final class ClusterSource implements BackupSource {
     private Map<UUID, TopicDescription> described = Map.of();
     private List<String> brokers = List.of();
     private long listedMs;
+    private long nextReportWithinMs;
     private ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
 
     /** Partitions that the cluster lost by starting from older data. They read as empty until they are added again, in a session that began when they were found missing. */
@@ -270,6 +271,11 @@ public final class ClusterSource implements BackupSource {
     }
 
     @Override
+    public void promiseReports(long withinMs) {
+        nextReportWithinMs = withinMs;
+    }
+
+    @Override
     public Map<UUID, Long> reported(String location) {
         ByteString id = locationId(location);
         Map<UUID, Long> untilMs = new HashMap<>();
@@ -292,6 +298,7 @@ public final class ClusterSource implements BackupSource {
                         .setRestorableUntilMs(topic.getValue())
                         .setLocationId(locationId)
                         .setKeepsRetractions(true)
+                        .setNextReportWithinMs(nextReportWithinMs)
                         .build())
                 .toList());
     }

@@ -11,16 +11,20 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.transfer.ReadSession;
+import io.tidemark.v1.Acl;
 import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.HistoryPosition;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetime;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.v1.UserRecord;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -48,6 +52,13 @@ public final class ModelSource implements BackupSource {
     private long startedMs = nowMs;
     private ClusterHistory history = ClusterHistory.getDefaultInstance();
     private boolean unreachable;
+
+    public final List<Acl> acls = new ArrayList<>();
+    public final List<UserRecord> users = new ArrayList<>();
+    public final List<Quota> quotas = new ArrayList<>();
+
+    /** The deletions that the cluster has a record of. */
+    public final List<TopicLifetime> deletions = new ArrayList<>();
 
     public ModelSource(String clusterId) {
         this.clusterId = clusterId;
@@ -147,7 +158,7 @@ public final class ModelSource implements BackupSource {
 
     @Override
     public TopicLifetimes lifetimes(long sinceMs) {
-        TopicLifetimes.Builder lifetimes = TopicLifetimes.newBuilder();
+        TopicLifetimes.Builder lifetimes = TopicLifetimes.newBuilder().addAllTopics(deletions);
         topics.forEach((id, topic) -> {
             long createdMs = id.getLeastSignificantBits();
             if (createdMs >= Math.max(sinceMs, recordedFromMs)) {
@@ -202,6 +213,21 @@ public final class ModelSource implements BackupSource {
     @Override
     public List<Retraction> retractions() {
         return List.copyOf(retractions);
+    }
+
+    @Override
+    public Optional<List<Acl>> acls() {
+        return Optional.of(List.copyOf(acls));
+    }
+
+    @Override
+    public Optional<List<UserRecord>> users() {
+        return Optional.of(List.copyOf(users));
+    }
+
+    @Override
+    public Optional<List<Quota>> quotas() {
+        return Optional.of(List.copyOf(quotas));
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.tidemark.v1.MirrorReceipt;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** Tells from the reports of a topic's backups and mirrors which of them would show retracted records. */
+/** Tells from the reports of a topic's backups and mirrors which of them have stopped or would show retracted records. */
 public final class CopyReports {
     /** A link reports every minute while it copies, and never that it was deleted. */
     private static final long SILENCE_MAX_MS = 7 * 86_400_000L;
@@ -22,6 +22,12 @@ public final class CopyReports {
                 .filter(ms -> ms > 0)
                 .min()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether a continuous backup has missed its report. After {@code maxAgeMs}, only the age of the last backup counts. */
+    public static boolean hasStopped(BackupStatus status, long nowMs, long maxAgeMs) {
+        long dueMs = status.getNextReportDueMs();
+        return dueMs > 0 && nowMs > dueMs && nowMs - dueMs <= maxAgeMs;
     }
 
     /** A link that has recently copied the topic, and cannot hide records. */

@@ -2,6 +2,7 @@
 package io.tidemark.console.view;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.admin.CopyReports;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.Topology;
 import io.tidemark.diagnostics.Diagnostics;
@@ -50,7 +51,8 @@ record BackupsView(boolean supported, Page<Topic> topics) {
     private static Topic row(String name, BackupStatus status, long nowMs) {
         long untilMs = status.getRestorableUntilMs();
         Long ageMs = ageMs(untilMs, nowMs);
-        boolean recent = ageMs != null && ageMs <= Diagnostics.BACKUP_MAX_AGE.toMillis();
+        long maxAgeMs = Diagnostics.BACKUP_MAX_AGE.toMillis();
+        boolean recent = ageMs != null && ageMs <= maxAgeMs && !CopyReports.hasStopped(status, nowMs, maxAgeMs);
         RestoreDrillResult drill = status.getDrill();
         MirrorReceipt copy = status.getMirror();
         return new Topic(

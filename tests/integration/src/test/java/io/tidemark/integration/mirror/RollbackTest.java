@@ -5,6 +5,7 @@ import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.Restore;
@@ -149,7 +150,10 @@ class RollbackTest {
             target.mirrors.create(source.spec("lost").build());
             target.awaitRecords("lost-longer", "a", "b", "c");
             target.awaitRecords("lost-shorter", "a", "b", "c");
-            try (Backup backup = Backup.create(source.cluster.clientConfig(), store, options)) {
+            try (Backup backup = Backup.create(source.cluster.clientConfig(), store, options.withRollback(true));
+                    Backup strict =
+                            Backup.create(source.cluster.clientConfig(), new MemoryStore(), BackupOptions.defaults())) {
+                strict.runOnce();
                 CompletableFuture<?> running = CompletableFuture.runAsync(backup::follow);
                 long beforeMs = awaitRestorable(backup);
 
@@ -162,6 +166,7 @@ class RollbackTest {
                 long afterMs = awaitRestorable(backup);
                 backup.stop();
                 running.join();
+                assertThatThrownBy(strict::runOnce).hasMessageContaining("has lost topics (unborn)");
                 LinkSite.eventually(
                         () -> assertThat(target.mirrors.describe("lost").getPartitionsList())
                                 .filteredOn(partition -> partition.getPartition() == 0)
