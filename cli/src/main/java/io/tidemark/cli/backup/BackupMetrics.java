@@ -37,10 +37,10 @@ final class BackupMetrics {
         counter("gaps", "Times that records were deleted before they were read", BackupProgress::gaps);
     }
 
-    static HttpEndpoint serve(String address, Supplier<BackupProgress> status) {
+    static HttpEndpoint serve(String address, Supplier<BackupProgress> status, BackupReadiness readiness) {
         HttpEndpoint.Pages pages = new HttpEndpoint.Pages(
                 new BackupMetrics(status).registry::scrape,
-                () -> status.get().commits() > 0 ? "" : "the backup has not committed yet",
+                () -> readiness.notReady(status.get()),
                 () -> Json.compact(status.get()));
         try {
             HostPort listener = HostPort.parseListener(address);

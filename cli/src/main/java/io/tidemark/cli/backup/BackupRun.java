@@ -46,6 +46,7 @@ final class BackupRun implements Callable<Integer> {
     record Report(@Json.Inline BackupProgress progress, List<PlanWarnings.Entry> findings) {}
 
     private final Session session;
+    private final BackupReadiness readiness = new BackupReadiness();
     private final List<PlanWarning> findings = new ArrayList<>();
 
     @Mixin
@@ -112,6 +113,12 @@ final class BackupRun implements Callable<Integer> {
     private boolean startsAgain;
 
     @Option(
+            names = "--allow-rollback",
+            description =
+                    "Record as deleted the topics, users, ACLs and quotas that the cluster has lost by starting from older data.")
+    private boolean allowsRollback;
+
+    @Option(
             names = "--allow-hidden-groups",
             description = "Accept that ACLs keep group offsets or configs out of the backup.")
     private boolean allowsHiddenGroups;
@@ -142,8 +149,11 @@ final class BackupRun implements Callable<Integer> {
                 ObjectStore store = repository.openStore();
                 Backup backup = Backup.create(cluster.clientConfig(Map.of()), store, options(bar));
                 HttpEndpoint metrics =
-                        metricsAddress == null ? null : BackupMetrics.serve(metricsAddress, backup::status);
+                        metricsAddress == null ? null : BackupMetrics.serve(metricsAddress, backup::status, readiness);
                 GracefulStop hook = new GracefulStop(backup::stop)) {
+            if (metrics != null && follow) {
+                readiness.probe(store, repository.passphrase(), session.terminal());
+            }
             BackupProgress result = follow ? backup.follow() : backup.runOnce();
             session.terminal().clearProgress();
             print(result);
@@ -168,6 +178,7 @@ final class BackupRun implements Callable<Integer> {
                     .withSingleWriter(singleWriter)
                     .withCreate(!noCreate)
                     .withStartAgain(startsAgain)
+                    .withRollback(allowsRollback)
                     .withListener(new Display(bar));
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  * Queries the readiness endpoint of a local node. Uses {@link HttpURLConnection}, which unlike {@code java.net.http} does not
  * initialize TLS at the start of a short-lived command.
  */
-final class ReadinessProbe {
+public final class ReadinessProbe {
     private static final int CONNECT_TIMEOUT_MS = 200;
     private static final int READ_TIMEOUT_MS = 1_000;
     private static final int MAX_REASON_BYTES = 4_096;
@@ -26,8 +26,13 @@ final class ReadinessProbe {
 
     /** Returns why the node is not ready; empty if it is. */
     static String notReady(LocalNode node) {
+        return notReady(String.valueOf(node.metricsAddress()));
+    }
+
+    /** The same for any process that serves {@code /ready} at {@code HOST:PORT}. */
+    public static String notReady(String address) {
         try {
-            URI uri = URI.create("http://" + node.metricsAddress() + "/ready");
+            URI uri = URI.create("http://" + address + "/ready");
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
             connection.setReadTimeout(READ_TIMEOUT_MS);

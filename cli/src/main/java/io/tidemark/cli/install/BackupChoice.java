@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -36,7 +35,7 @@ final class BackupChoice {
             paramLabel = "VARIABLE",
             description =
                     "Variables of this shell with the store's credentials, such as AWS_ACCESS_KEY_ID, to copy to the"
-                            + " backup's host. They replace all earlier ones. Default: none, for a host with a cloud role.")
+                            + " backup's host, with the key file that one names. They replace all earlier ones. Default: none, for a host with a cloud role.")
     private @Nullable List<String> variables;
 
     @Option(
@@ -63,11 +62,15 @@ final class BackupChoice {
     ClusterPlan.Backup applyTo(ClusterPlan.Backup before, Map<String, String> environment) {
         String history = Objects.requireNonNullElse(keep, before.keep()).strip();
         Units.historyMs("--keep", history);
-        return new ClusterPlan.Backup(
+        ClusterPlan.Backup backup = new ClusterPlan.Backup(
                 repository == null ? before.repository() : checked(repository),
                 host == null ? before.host() : host.strip().toLowerCase(Locale.ROOT),
                 history,
-                variables == null ? before.variables() : copied(variables, environment));
+                variables == null ? before.variables() : StoreVariables.copy(variables, environment));
+        if (CLOUD.matcher(backup.repository()).matches()) {
+            ObjectStores.checkCloud(backup.repository(), backup.variables());
+        }
+        return backup;
     }
 
     /** Contacts no store, because only the backup's host may have access to it. Quotes no URI, which may contain a secret. */
@@ -89,25 +92,5 @@ final class BackupChoice {
                     + ": mount a volume of another site, for example at /mnt/backup, and give that as --repo");
         }
         return directory.toString();
-    }
-
-    private static Map<String, String> copied(List<String> names, Map<String, String> environment) {
-        Map<String, String> values = new TreeMap<>();
-        for (String name : names.stream()
-                .map(String::strip)
-                .filter(each -> !each.isEmpty())
-                .toList()) {
-            if (!name.matches("(AWS|AZURE|GOOGLE)_[A-Z0-9_]+")) {
-                throw CommandException.usage("--repo-env takes only names that begin with AWS_, AZURE_ or GOOGLE_:"
-                        + " export the variable, and give its name without the value");
-            }
-            String value = environment.getOrDefault(name, "").strip();
-            if (!value.matches("\\P{Cntrl}+")) {
-                throw CommandException.usage(
-                        "--repo-env names " + name + ", which is unset, empty or not one line: export it first");
-            }
-            values.put(name, value);
-        }
-        return values;
     }
 }

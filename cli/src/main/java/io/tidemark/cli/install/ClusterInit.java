@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -61,6 +62,14 @@ public final class ClusterInit implements Callable<Integer> {
     private List<String> addedHosts = new ArrayList<>();
 
     @Option(
+            names = "--remove-host",
+            split = ",",
+            paramLabel = "HOST",
+            description =
+                    "Hosts that were mistyped or have left the cluster. A voter passes its node id to a host of --add-host, if there is one.")
+    private List<String> removedHosts = new ArrayList<>();
+
+    @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             description = "A setting of every node; may be repeated. An empty value removes an earlier one.")
@@ -91,18 +100,20 @@ public final class ClusterInit implements Callable<Integer> {
         try {
             Optional<ClusterPlan> before = files.plan();
             ClusterPlan plan = withSettings(before.isPresent() ? changed(before.get(), files) : created());
+            plan.requireBackupHost();
             List<String> warnings = plan.hosts().stream()
                     .flatMap(host -> new HostFiles(plan, host).check().stream())
                     .distinct()
                     .toList();
             if (before.isPresent()) {
-                files.update(plan, Home.ofLauncher());
+                files.update(before.get(), plan, Home.ofLauncher());
             } else {
                 files.create(plan, Home.ofLauncher());
             }
             print(plan, files, before.isEmpty());
             warnings.forEach(terminal::warn);
             warnOfRisks(plan, before.orElse(plan));
+            warnOfRemovals(plan, before.orElse(plan));
         } catch (IllegalArgumentException invalid) {
             throw CommandException.usage(String.valueOf(invalid.getMessage()));
         }
@@ -114,9 +125,9 @@ public final class ClusterInit implements Callable<Integer> {
     }
 
     private ClusterPlan created() {
-        if (hosts.isEmpty() || !addedHosts.isEmpty()) {
+        if (hosts.isEmpty() || !addedHosts.isEmpty() || !removedHosts.isEmpty()) {
             throw CommandException.usage("there is no profile " + name + ": check the name, or create a cluster with"
-                    + " --host HOST=RACK,... and --repo, and without --add-host");
+                    + " --host HOST=RACK,... and --repo, and without --add-host or --remove-host");
         }
         List<Host> wanted = hosts.stream().map(Host::parse).toList();
         return ClusterPlan.create(wanted, backup.create(wanted.get(0), environment));
@@ -129,11 +140,16 @@ public final class ClusterInit implements Callable<Integer> {
                         + ": add that host with --add-host, or choose another name for another cluster");
             }
         }
-        List<Host> all = before.hostsWith(
-                addedHosts.stream().map(Host::parse).toList(),
-                id -> Files.exists(files.admin().certificates().node(id)));
-        return new ClusterPlan(
-                before.clusterId(), all, backup.applyTo(before.backup(), environment), before.settings());
+        List<Host> added = addedHosts.stream().map(Host::parse).toList();
+        ClusterPlan rest = before.without(
+                removedHosts.stream()
+                        .map(host -> host.strip().toLowerCase(Locale.ROOT))
+                        .distinct()
+                        .toList(),
+                added);
+        List<Host> all = rest.hostsWith(
+                added, id -> Files.exists(files.admin().certificates().node(id)));
+        return new ClusterPlan(rest.clusterId(), all, backup.applyTo(rest.backup(), environment), rest.settings());
     }
 
     private ClusterPlan withSettings(ClusterPlan plan) {
@@ -147,15 +163,36 @@ public final class ClusterInit implements Callable<Integer> {
         if (plan.voters().size() == 1) {
             terminal.warn(
                     "with one voter, the cluster does not survive the loss of a host; start with three hosts for that");
+        } else if (plan.voters().size() == 2) {
+            terminal.warn(
+                    "with two voters, the cluster does not survive the loss of either; add a third to the quorum");
         } else if (plan.voters().stream().map(Host::rack).distinct().count()
                 < plan.voters().size()) {
             terminal.warn(
                     "the voters are in fewer than three racks, so the cluster does not survive the loss of every rack");
         }
-        if (!plan.backup().host().equals(before.backup().host())) {
+        if (!plan.backup().host().equals(before.backup().host())
+                && plan.isHost(before.backup().host())) {
             terminal.warn("the backup moves: install the bundle of "
                     + before.backup().host() + " first, which stops it there, and then that of "
                     + plan.backup().host());
+        }
+    }
+
+    private void warnOfRemovals(ClusterPlan plan, ClusterPlan before) {
+        for (Host host : before.hosts()) {
+            if (!plan.hosts().contains(host)) {
+                boolean hasSuccessor = plan.hosts().stream().anyMatch(each -> each.nodeId() == host.nodeId());
+                terminal.warn("only the profile has changed: if " + host.name() + " was installed, "
+                        + (hasSuccessor
+                                ? ""
+                                : "remove node " + host.nodeId() + " as docs/operations/brokers.md describes, ")
+                        + "stop its services and delete its keys in " + HostFiles.ETC);
+            }
+        }
+        if (!plan.voters().equals(before.voters())) {
+            terminal.warn(
+                    "the voters have changed: install the new bundle on every host, and restart one node at a time");
         }
     }
 

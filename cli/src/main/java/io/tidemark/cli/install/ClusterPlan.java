@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.CommandException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +26,7 @@ record ClusterPlan(String clusterId, List<Host> hosts, Backup backup, Map<String
     /**
      * The continuous backup and its jobs.
      *
-     * @param variables the store's credentials
+     * @param variables the store's credentials; for a variable that names a key file, its content
      */
     record Backup(String repository, String host, String keep, Map<String, String> variables) {
         Backup {
@@ -52,10 +53,6 @@ record ClusterPlan(String clusterId, List<Host> hosts, Backup backup, Map<String
                 throw CommandException.usage("host " + host.name() + " is listed twice: a host runs one node");
             }
         }
-        if (!names.contains(backup.host())) {
-            throw CommandException.usage(
-                    "--backup-host " + backup.host() + " is not a host of the cluster: give a name as in --host");
-        }
     }
 
     /** A new cluster. Its voters are the first hosts of distinct racks, as far as there are any. */
@@ -70,6 +67,51 @@ record ClusterPlan(String clusterId, List<Host> hosts, Backup backup, Map<String
         List<Host> hosts = new ArrayList<>();
         wanted.forEach(host -> hosts.add(host.asNode(hosts.size() + 1, voters.contains(host))));
         return new ClusterPlan(ClusterIds.random(), hosts, backup, Map.of());
+    }
+
+    /** Without some hosts. Each voter among them passes its id, its vote and the backup to the next new host of {@code added}. */
+    ClusterPlan without(List<String> removed, List<Host> added) {
+        List<Host> all = new ArrayList<>(hosts);
+        Iterator<Host> successors = added.stream()
+                .filter(host -> removed.contains(host.name()) || !has(host))
+                .iterator();
+        String backupHost = backup.host();
+        for (String name : removed) {
+            Host host = hosts.stream()
+                    .filter(each -> each.name().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> CommandException.usage("the profile has no host " + name + ": give one of "
+                            + String.join(", ", hosts.stream().map(Host::name).toList())));
+            if (host.isVoter() && successors.hasNext()) {
+                Host successor = successors.next().asNode(host.nodeId(), true);
+                all.set(all.indexOf(host), successor);
+                backupHost = name.equals(backup.host()) ? successor.name() : backupHost;
+            } else {
+                all.remove(host);
+            }
+        }
+        long voters = all.stream().filter(Host::isVoter).count();
+        if (voters < voters().size() && (voters < 2 || all.size() < VOTERS)) {
+            throw CommandException.usage("without that voter, too few hosts or voters would remain: name its successor"
+                    + " with --add-host in the same command");
+        }
+        return new ClusterPlan(
+                clusterId,
+                all,
+                new Backup(backup.repository(), backupHost, backup.keep(), backup.variables()),
+                settings);
+    }
+
+    /** Fails unless the backup is on one of the hosts. */
+    void requireBackupHost() {
+        if (!isHost(backup.host())) {
+            throw CommandException.usage("the backup's host " + backup.host()
+                    + " is not a host of the cluster: give --backup-host with a name as in --host");
+        }
+    }
+
+    boolean isHost(String name) {
+        return hosts.stream().anyMatch(host -> host.name().equals(name));
     }
 
     /** The hosts, followed by those that are new as brokers. Their ids are above all others, and not {@code isTaken}. */

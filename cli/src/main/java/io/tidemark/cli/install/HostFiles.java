@@ -110,6 +110,11 @@ record HostFiles(ClusterPlan plan, Host host) {
         copy(issued.user(BACKUP_USER), CERTIFICATES.user(BACKUP_USER), files);
         files.put(BACKUP_CLIENT, PropertiesText.of(CERTIFICATES.clientSettings(BACKUP_USER)));
         files.put(BACKUP_ENVIRONMENT, backupEnvironment(passphrase));
+        plan.backup().variables().forEach((name, content) -> {
+            if (StoreVariables.isKeyFile(name)) {
+                files.put(keyFile(name), content);
+            }
+        });
         for (String unit : BACKUP_UNITS) {
             copyUnit(home, unit, files);
         }
@@ -120,8 +125,13 @@ record HostFiles(ClusterPlan plan, Host host) {
         return host.name().equals(plan.backup().host());
     }
 
+    private static String keyFile(String variable) {
+        return ETC + "backup-" + variable + ".key";
+    }
+
     private String backupEnvironment(String passphrase) {
         Map<String, String> variables = new TreeMap<>(plan.backup().variables());
+        variables.replaceAll((name, value) -> StoreVariables.isKeyFile(name) ? keyFile(name) : value);
         variables.putAll(Map.of(
                 "REPOSITORY",
                 plan.backup().repository(),

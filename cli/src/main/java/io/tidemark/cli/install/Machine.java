@@ -19,8 +19,11 @@ interface Machine {
     /** Whether a name or address leads to this host. */
     boolean isNamed(String host) throws IOException;
 
-    /** Whether a process accepts connections at one of this host's addresses. */
+    /** Whether a process accepts connections at an address. */
     boolean listens(String host, int port);
+
+    /** Why the service with this HTTP endpoint is not ready; empty if it is. */
+    String notReady(String address);
 
     /** Runs a program that must succeed. */
     default void require(String... command) throws IOException {

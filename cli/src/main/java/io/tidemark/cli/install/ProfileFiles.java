@@ -31,7 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The directory of a profile: the plan, the keys, the passphrase and the bundles. No key or passphrase is ever replaced. */
+/** The directory of a profile: the plan, the keys, the passphrase and the bundles. Only a node that gets another host gets another key. */
 record ProfileFiles(Profile profile, Issuer issuer, Terminal terminal) {
     private static final int PASSPHRASE_BYTES = 32;
 
@@ -77,7 +77,7 @@ record ProfileFiles(Profile profile, Issuer issuer, Terminal terminal) {
             new SecureRandom().nextBytes(secret);
             PrivateFiles.write(
                     files.profile.passphraseFile(), Base64.getEncoder().encodeToString(secret) + "\n");
-            files.store(plan, home);
+            files.store(plan, plan, home);
             Files.move(draft, profile.directory(), StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.forceDirectory(profile.parent());
         } finally {
@@ -86,14 +86,22 @@ record ProfileFiles(Profile profile, Issuer issuer, Terminal terminal) {
         admin().write(plan.bootstrap(), plan.bootstrap(), true);
     }
 
-    void update(ClusterPlan plan, Home home) throws IOException {
-        store(plan, home);
+    void update(ClusterPlan before, ClusterPlan plan, Home home) throws IOException {
+        store(before, plan, home);
         admin().write(plan.bootstrap(), plan.bootstrap(), true);
     }
 
-    private void store(ClusterPlan plan, Home home) throws IOException {
+    private void store(ClusterPlan before, ClusterPlan plan, Home home) throws IOException {
         String passphrase = RepositoryOptions.fromFile(profile.passphraseFile());
-        Map<Path, CertifiedKey> issued = issueMissing(plan);
+        Map<Path, CertifiedKey> issued = issueMissing(before, plan);
+        for (Path outdated : issued.keySet()) {
+            Files.deleteIfExists(outdated);
+        }
+        for (Host host : before.hosts()) {
+            if (!plan.isHost(host.name())) {
+                Files.deleteIfExists(bundle(host));
+            }
+        }
         // The plan comes first: a repeat issues the certificates that a crash has left out.
         PrivateFiles.write(planFile(), Json.pretty(plan) + "\n");
         PrivateFiles.write(profile.repositoryFile(), plan.backup().repository() + "\n");
@@ -108,7 +116,7 @@ record ProfileFiles(Profile profile, Issuer issuer, Terminal terminal) {
         }
     }
 
-    private Map<Path, CertifiedKey> issueMissing(ClusterPlan plan) throws IOException {
+    private Map<Path, CertifiedKey> issueMissing(ClusterPlan before, ClusterPlan plan) throws IOException {
         CertificateDirectory files = admin().certificates();
         Map<Path, CertifiedKey> issued = new LinkedHashMap<>();
         for (String user : List.of(CertificateDirectory.ADMIN, HostFiles.BACKUP_USER)) {
@@ -123,7 +131,7 @@ record ProfileFiles(Profile profile, Issuer issuer, Terminal terminal) {
             }
         }
         for (Host host : plan.hosts()) {
-            if (Files.notExists(files.node(host.nodeId()))) {
+            if (!before.hosts().contains(host) || Files.notExists(files.node(host.nodeId()))) {
                 issued.put(
                         files.node(host.nodeId()),
                         issuer.issue(

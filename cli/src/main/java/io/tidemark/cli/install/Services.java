@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.install;
 
+import io.tidemark.cli.backup.BackupReadiness;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.engine.broker.NodeConfig;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Enables and starts a host's units. It never restarts a node, because only the cluster knows when that is safe. */
@@ -21,7 +23,7 @@ record Services(Machine machine, Terminal terminal) {
     private static final String LOOPBACK = "127.0.0.1";
 
     /** As in the backup's unit. */
-    private static final Endpoint BACKUP_METRICS = new Endpoint(LOOPBACK, 9400);
+    private static final String BACKUP_METRICS = LOOPBACK + ":9400";
 
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final long POLL_MS = 250;
@@ -111,33 +113,64 @@ record Services(Machine machine, Terminal terminal) {
             return;
         }
         for (String unit : units) {
-            boolean isOutdated = unit.equals(BACKUP) && written.stream().anyMatch(path -> path.contains("backup"));
+            boolean isOutdated = unit.equals(BACKUP)
+                    && (written.stream().anyMatch(path -> path.contains("backup"))
+                            || !backupProblem().isEmpty());
             machine.require("systemctl", isOutdated ? "restart" : "start", unit);
         }
         Endpoint metrics = config.metricsListener();
-        await(NODE, metrics == null ? config.listener() : metrics);
-        if (hasBackup) {
-            await(BACKUP, BACKUP_METRICS);
+        Endpoint address = metrics == null ? config.listener() : metrics;
+        await(NODE, () -> machine.listens(address.host(), address.port()) ? "" : "does not listen on " + address);
+        if (!hasBackup || awaitBackup(config)) {
+            terminal.line("Running: " + String.join(", ", units) + ".");
+        } else {
+            terminal.line("Running: " + NODE + ".");
+            terminal.line("The backup can read its location, but has not begun: it waits for the other voters.");
         }
-        terminal.line("Running: " + String.join(", ", units) + ".");
         terminal.line(
                 "A new cluster forms once all its voters run. Check it and its backup with 'tidemark doctor --profile NAME'.");
     }
 
-    /** A unit is active as soon as its process exists, so that alone shows nothing. */
-    private void await(String unit, Endpoint address) throws IOException, InterruptedException {
+    private String backupProblem() {
+        return machine.notReady(BACKUP_METRICS);
+    }
+
+    /** Returns whether the backup has committed. That is awaited only if the cluster can form. */
+    private boolean awaitBackup(NodeConfig config) throws IOException, InterruptedException {
+        boolean canForm = config.voters().stream()
+                .filter(voter -> voter.nodeId() != config.nodeId())
+                .allMatch(voter ->
+                        machine.listens(voter.grpc().host(), voter.grpc().port()));
+        await(BACKUP, () -> {
+            String problem = backupProblem();
+            if (problem.endsWith(BackupReadiness.UNUSABLE)) {
+                throw failure(BACKUP, "cannot use its repository");
+            }
+            return !canForm && problem.endsWith(BackupReadiness.UNCOMMITTED) ? "" : problem;
+        });
+        return backupProblem().isEmpty();
+    }
+
+    /** Waits until there is no problem. A unit is active as soon as its process exists, so that alone shows nothing. */
+    private void await(String unit, Supplier<String> problems) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
-            boolean listens = machine.listens(address.host(), address.port());
-            boolean isActive = isActive(unit);
-            if (listens && isActive) {
+            String problem = problems.get();
+            if (!isActive(unit)) {
+                throw failure(unit, "has stopped");
+            }
+            if (problem.isEmpty()) {
                 return;
             }
-            if (!isActive || System.nanoTime() - startNanos > START_LIMIT.toNanos()) {
-                throw CommandException.failed(unit + (isActive ? " does not listen on " + address : " has stopped")
-                        + ": read 'journalctl -u " + unit + "', correct the cause, and repeat this command");
+            if (System.nanoTime() - startNanos > START_LIMIT.toNanos()) {
+                throw failure(unit, problem);
             }
             Thread.sleep(POLL_MS);
         }
+    }
+
+    private static CommandException failure(String unit, String problem) {
+        return CommandException.failed(unit + " " + problem + ": read 'journalctl -u " + unit
+                + "', correct the cause, and repeat this command");
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.install;
 
+import io.tidemark.cli.cluster.ReadinessProbe;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -60,5 +61,10 @@ final class ThisMachine implements Machine {
         } catch (IOException refused) {
             return false;
         }
+    }
+
+    @Override
+    public String notReady(String address) {
+        return ReadinessProbe.notReady(address);
     }
 }

@@ -23,7 +23,8 @@ class BackupMetricsTest {
         AtomicLong restorableMs = new AtomicLong(-1);
         try (HttpEndpoint endpoint = BackupMetrics.serve(
                 "127.0.0.1:" + FreePorts.take(1).get(0),
-                () -> new BackupProgress(1, 2, 3, 4, 5, 6, 7, restorableMs.get()))) {
+                () -> new BackupProgress(1, 2, 3, 4, 5, 6, 7, restorableMs.get()),
+                new BackupReadiness())) {
             assertThat(scrape(endpoint)).containsEntry("tidemark_backup_restorable_age_seconds", "+Inf");
             restorableMs.set(System.currentTimeMillis() - 3_600_000);
             Map<String, String> metrics = scrape(endpoint);

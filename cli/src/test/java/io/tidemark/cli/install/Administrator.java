@@ -34,7 +34,15 @@ record Administrator(Path home) {
     }
 
     CommandRun tryInit(String options) {
-        Map<String, String> environment = Map.of("HOME", home.toString(), "AWS_SECRET_ACCESS_KEY", SECRET);
+        String file = home.resolve("key").toString();
+        Map<String, String> environment = Map.of(
+                "HOME", home.toString(),
+                "AWS_SECRET_ACCESS_KEY", SECRET,
+                "AWS_ACCESS_KEY_ID", "id",
+                "AWS_DEFAULT_PROFILE", "mine",
+                "AWS_WEB_IDENTITY_TOKEN_FILE", file,
+                "AZURE_CLIENT_CERTIFICATE_PATH", file,
+                "GOOGLE_APPLICATION_CREDENTIALS", file);
         return run(CHECKOUT, session -> new ClusterInit(session, environment), "prod " + options);
     }
 

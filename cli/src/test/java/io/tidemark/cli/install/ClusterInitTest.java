@@ -91,6 +91,62 @@ class ClusterInitTest {
     }
 
     @Test
+    void aRemovedBrokerLeavesNoBundleAndItsIdIsNotReused() throws IOException {
+        admin.init(THREE_HOSTS);
+        admin.init("--add-host fuor=a");
+        Map<String, String> before = files("one");
+
+        assertThat(admin.init("--remove-host fuor --add-host four=a").out()).doesNotContain("fuor");
+
+        assertThat(admin.bundle("fuor")).doesNotExist();
+        assertThat(files("one")).isEqualTo(before);
+        assertThat(files("four").get(HostFiles.CONFIG)).contains("node.id=5\n");
+    }
+
+    @Test
+    void aVotersSuccessorGetsItsIdAndBackupButNotItsKey() throws IOException {
+        admin.init(THREE_HOSTS);
+        String certificate = files("one").get("/etc/tidemark/certs/node-1.pem");
+
+        admin.init("--remove-host one --add-host uno=a");
+
+        assertThat(files("two").get(HostFiles.CONFIG)).contains("voters=1@uno:9093:9092,2@two");
+        assertThat(files("uno")).containsKey(HostFiles.BACKUP_ENVIRONMENT);
+        assertThat(files("uno").get("/etc/tidemark/certs/node-1.pem"))
+                .isNotNull()
+                .isNotEqualTo(certificate);
+    }
+
+    @Test
+    void aVoterOfALargerClusterNeedsNoSuccessorButTheBackupNeedsAHost() throws IOException {
+        admin.init("--host one=a,two=b,three=c,four=a --repo /mnt/b");
+
+        assertThat(admin.tryInit("--remove-host one").err()).contains("--backup-host");
+        assertThat(admin.init("--remove-host one --backup-host four").err()).contains("two voters");
+        assertThat(files("four").get(HostFiles.CONFIG)).contains("voters=2@two:9093:9092,3@three:9093:9092\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GOOGLE_APPLICATION_CREDENTIALS, '{\"private_key\": \"k\"}', '{\"credential_source\": {}}'",
+        "AZURE_CLIENT_CERTIFICATE_PATH, -----BEGIN PRIVATE KEY-----, -----BEGIN CERTIFICATE-----"
+    })
+    void aFileWithTheStoresKeyIsCarriedToTheBackupsHost(String variable, String key, String noKey) throws IOException {
+        Path file = Files.writeString(admin.home().resolve("key"), noKey);
+        String options = "--host one=a,two=b --repo gs://b --repo-env " + variable;
+        assertThat(admin.tryInit(options).err()).contains("has no key");
+        Files.writeString(file, key);
+        admin.init(options);
+        Files.delete(file);
+        admin.init("--keep 7d");
+
+        String installed = "/etc/tidemark/backup-" + variable + ".key";
+        assertThat(files("one")).containsEntry(installed, key);
+        assertThat(files("one").get(HostFiles.BACKUP_ENVIRONMENT)).contains(variable + "=\"" + installed + "\"");
+        assertThat(files("two")).doesNotContainKey(installed);
+    }
+
+    @Test
     void theVotersAreInDistinctRacks() throws IOException {
         assertThat(admin.init("--host a1=a,a2=a,b1=b,b2=b,c1=c --repo /mnt/b").err())
                 .doesNotContain("warning");
@@ -135,6 +191,16 @@ class ClusterInitTest {
             --host one=a --repo s3://key:hunter2@bucket                | credentials in --repo-env
             --host one=a --repo /mnt/../var/lib/tidemark/b             | cannot keep a backup in /var/lib/tidemark/b
             --host one=a --repo /tmp/b                                 | cannot keep a backup
+            --host one=a --repo s3://b/p?regoin=hunter2                | unknown option 'regoin'
+            --host one=a --repo gs://b/p?region=r                      | unknown option 'region'
+            --host one=a --repo s3://b/p?path-style=yes                | must be true or false
+            --host one=a --repo s3://b/p?endpoint=minio:9000           | http:// or https://
+            --host one=a --repo azure://c/p                            | name the storage account
+            --host one=a --repo s3://b --repo-env AWS_ACCESS_KEY_ID    | AWS_SECRET_ACCESS_KEY is not
+            --host one=a --repo s3://b --repo-env AWS_DEFAULT_PROFILE  | files of this machine
+            --host one=a --repo s3://b --repo-env AWS_WEB_IDENTITY_TOKEN_FILE    | files of this machine
+            --host one=a --repo gs://b --repo-env GOOGLE_APPLICATION_CREDENTIALS | no such file
+            --host one=a --repo /mnt/b --remove-host two               | there is no profile prod
             --host one=a --repo /mnt/b --keep 30                       | no clear unit
             --host one=a --repo /mnt/b --backup-host two               | is not a host of the cluster
             --host one=a --repo /mnt/b --repo-env AWS_PROFILE          | export it first
@@ -156,6 +222,9 @@ class ClusterInitTest {
     @CsvSource(delimiter = '|', textBlock = """
             --host other=a --repo /mnt/b | belongs to a cluster without other
             --add-host one=b             | is in rack a, not b
+            --remove-host four           | has no host four
+            --remove-host two            | name its successor with --add-host
+            --remove-host two --add-host 10.0.0.256=b | not a host name or IP address
             --add-host four=a,four=b     | listed twice
             --add-host 10.0.0.256=a      | not a host name or IP address
             """)

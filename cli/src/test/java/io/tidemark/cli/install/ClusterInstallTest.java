@@ -18,6 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterInstallTest {
     private Administrator admin = new Administrator(Path.of(""));
@@ -156,6 +158,28 @@ class ClusterInstallTest {
 
         assertThat(run.exitCode()).isOne();
         assertThat(run.err()).contains("journalctl -u tidemark-backup.service");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, the backup has not committed yet", "false, the backup cannot use its repository"})
+    void aBackupThatListensButFailsIsNotReportedAsRunning(boolean exits, String problem) {
+        host.exiting = exits;
+        host.hasPeers = exits;
+        host.backupProblem = problem;
+
+        CommandRun run = tryInstall(admin.bundle("one"), "");
+
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.out()).doesNotContain("Running");
+        assertThat(run.err()).contains("journalctl -u tidemark-backup.service");
+    }
+
+    @Test
+    void aBackupThatAwaitsTheOtherHostsIsNotReportedAsRunning() {
+        host.hasPeers = false;
+        host.backupProblem = "the backup has not committed yet";
+
+        assertThat(install("").out()).contains("has not begun").doesNotContainPattern("Running.*tidemark-backup");
     }
 
     @Test

@@ -14,7 +14,10 @@ final class FolderMachine implements Machine {
     String name = "one";
     String userId = "0";
     String crashing = "";
+    boolean exiting;
+    String backupProblem = "";
     boolean hasOtherServer;
+    boolean hasPeers = true;
 
     private final Path root;
 
@@ -53,6 +56,15 @@ final class FolderMachine implements Machine {
 
     @Override
     public boolean listens(String host, int port) {
-        return hasOtherServer || !active.isEmpty();
+        return host.matches("two|three") ? hasPeers : hasOtherServer || !active.isEmpty();
+    }
+
+    /** A backup that is {@link #exiting} has listened. */
+    @Override
+    public String notReady(String address) {
+        if (exiting) {
+            active.remove("tidemark-backup.service");
+        }
+        return backupProblem;
     }
 }

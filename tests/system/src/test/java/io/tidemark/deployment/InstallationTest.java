@@ -32,7 +32,7 @@ class InstallationTest {
     @Test
     void theBundlesMakeASecuredClusterWhoseBackupPassesItsDrill(@TempDir Path directory) throws Exception {
         try (Sandbox sandbox = hosts("bundles", directory, 3)) {
-            sandbox.run(step("cluster init") + PATIENCE);
+            sandbox.run(step("--host ") + PATIENCE);
             IntStream.rangeClosed(1, 3)
                     .mapToObj(host -> sandbox.start(on(host, QUICK_INSTALL)))
                     .toList()
@@ -54,7 +54,7 @@ class InstallationTest {
         try (Sandbox sandbox = hosts("installation", directory, 4)) {
             sandbox.run(
                     "tar -C \"$DISTRIBUTION\" --exclude ./cds --transform 's,^\\.,tidemark-0,' -cf - . | gzip -1 > tidemark-0.tar.gz");
-            sandbox.run(step("cluster init") + PATIENCE);
+            sandbox.run(step("--host ") + PATIENCE);
             String asInManual = on(1, "cp " + PROFILE + "bundles/node1.*.zip .\n" + step("cluster install"));
             sandbox.run(asInManual);
             sandbox.run(on(2, QUICK_INSTALL));
@@ -87,6 +87,59 @@ class InstallationTest {
             assertThat(sandbox.run(on(
                             1, "/opt/tidemark/tidemark backup restore-users --repo /mnt/backup --profile prod --yes")))
                     .contains("alice");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLostSiteReturnsFromItsBackupEvenIfTheOldBundleIsInstalledFirst(@TempDir Path directory) throws Exception {
+        try (Sandbox sandbox = hosts("lost-site", directory, 1)) {
+            String install = "/opt/tidemark-0/tidemark cluster install " + PROFILE + "bundles/node1.example.net.zip";
+            sandbox.run("tidemark cluster init prod --repo /mnt/backup --host node1.example.net=a");
+            sandbox.run(on(1, QUICK_INSTALL));
+            sandbox.run("""
+                    tidemark topic create orders --profile prod
+                    echo first-order | tidemark produce orders --profile prod
+                    echo secret-of-alice > password; tidemark user create alice --password-file password --profile prod
+                    tidemark acl add --user alice --topic orders --operation read --profile prod
+                    """);
+            sandbox.run(on(1, """
+                    systemctl stop tidemark-backup
+                    setpriv --reuid tidemark --regid tidemark --clear-groups env $(tr -d '"' < /etc/tidemark/backup.env | grep ^TIDEMARK) \\
+                        /opt/tidemark/tidemark backup run --include-users --repo /mnt/backup --bootstrap-server node1.example.net:9092
+                    systemctl stop tidemark
+                    rm -r /etc/tidemark /var/lib/tidemark
+                    """));
+
+            assertThat(sandbox.run(on(1, install + " 2>&1 || echo refused")))
+                    .contains("tidemark-backup.service has stopped", "refused");
+            sandbox.run(step("--repo /mnt/new"));
+            assertThat(sandbox.run(on(1, install))).containsPattern("Running: .*tidemark-backup");
+            sandbox.run(on(1, "PATH=$PATH:/opt/tidemark\n" + step("restore-users")));
+
+            assertThat(sandbox.run("tidemark consume orders --profile prod")).contains("first-order");
+            assertThat(sandbox.run("tidemark user list --profile prod")).contains("alice");
+            assertThat(sandbox.run("tidemark acl list --profile prod")).contains("alice");
+            sandbox.await(step("doctor") + " | grep 'backed up until'");
+            sandbox.run(step("doctor"));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aNodeRunsInARootFolderThatIsNoMountPoint(@TempDir Path directory) throws Exception {
+        try (Sandbox sandbox = Sandbox.forHosts("chroot", directory)) {
+            sandbox.run("""
+                    cd /run
+                    for path in /usr /bin /lib /lib64 /etc /proc /dev "$JAVA_HOME" "$DISTRIBUTION"; do
+                        [ ! -e "$path" ] || { mkdir -p "root$path" && mount --rbind "$path" "root$path"; }
+                    done
+                    mkdir -p root/tmp root/data
+                    export TIDEMARK_JVM_OPTIONS=-XX:-UseContainerSupport
+                    chroot root bash "$DISTRIBUTION/tidemark" cluster start --nodes 1 --dir /data
+                    chroot root bash "$DISTRIBUTION/tidemark" topic create orders --cluster /data
+                    echo one | chroot root bash "$DISTRIBUTION/tidemark" produce orders --cluster /data
+                    """);
         }
     }
 

@@ -275,7 +275,8 @@ public final class NodeConfig {
         return values.hasQuorumRole();
     }
 
-    List<VoterAddress> voters() {
+    /** The configured voters of the metadata quorum. */
+    public List<VoterAddress> voters() {
         return values.voters();
     }
 

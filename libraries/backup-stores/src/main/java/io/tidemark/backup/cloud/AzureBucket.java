@@ -22,6 +22,7 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
+import io.tidemark.backup.store.StoreUri;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import com.azure.storage.blob.BlobServiceVersion;
 import com.azure.storage.common.StorageSharedKeyCredential;
 import com.azure.storage.common.policy.RequestRetryOptions;
 import com.azure.storage.common.policy.RetryPolicyType;
+import io.tidemark.backup.store.StoreUri;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class AzureConnection {
         } else {
             builder.endpoint(uri.endpoint()
                     .map(URI::toString)
-                    .orElseGet(() -> "https://" + account(uri) + ".blob.core.windows.net"));
+                    .orElseGet(() -> "https://" + uri.azureAccount() + ".blob.core.windows.net"));
             authenticate(builder, uri);
         }
         builder.httpClient(new JdkHttpClientBuilder()
@@ -54,19 +55,11 @@ final class AzureConnection {
             if (!key.get().matches("[A-Za-z0-9+/]+={0,2}") || key.get().length() % 4 != 0) {
                 throw uri.invalid("AZURE_STORAGE_KEY is not Base64");
             }
-            builder.credential(new StorageSharedKeyCredential(account(uri), key.get()));
+            builder.credential(new StorageSharedKeyCredential(uri.azureAccount(), key.get()));
         } else if (signature.isPresent()) {
             builder.sasToken(signature.get());
         } else {
             builder.credential(new DefaultAzureCredentialBuilder().build());
         }
-    }
-
-    private static String account(StoreUri uri) {
-        return uri.option("account", "AZURE_STORAGE_ACCOUNT")
-                .filter(name -> name.matches("[a-z0-9]{3,24}"))
-                .orElseThrow(
-                        () -> uri.invalid(
-                                "name the storage account (3 to 24 lower-case letters and digits) with ?account=NAME or AZURE_STORAGE_ACCOUNT"));
     }
 }

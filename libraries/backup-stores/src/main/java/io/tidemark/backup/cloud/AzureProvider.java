@@ -3,6 +3,7 @@ package io.tidemark.backup.cloud;
 
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreProvider;
+import io.tidemark.backup.store.StoreUri;
 import java.net.URI;
 import java.util.Map;
 
@@ -15,7 +16,7 @@ public final class AzureProvider implements StoreProvider {
 
     @Override
     public ObjectStore open(URI uri, Map<String, String> environment) {
-        StoreUri location = new StoreUri(uri, environment, "account");
+        StoreUri location = StoreUri.of(uri, environment);
         return new CloudStore(location, new AzureBucket(location));
     }
 }

@@ -5,6 +5,7 @@ import io.tidemark.backup.store.ObjectKeys;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.backup.store.StoreException.Kind;
+import io.tidemark.backup.store.StoreUri;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;

@@ -10,6 +10,7 @@ import com.google.api.services.storage.model.StorageObject;
 import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
+import io.tidemark.backup.store.StoreUri;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;

@@ -10,6 +10,7 @@ import com.google.api.services.storage.StorageScopes;
 import com.google.auth.http.HttpCredentialsAdapter;
 import com.google.auth.oauth2.GoogleCredentials;
 import io.tidemark.backup.store.StoreException;
+import io.tidemark.backup.store.StoreUri;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;

@@ -4,6 +4,7 @@ package io.tidemark.backup.cloud;
 import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
+import io.tidemark.backup.store.StoreUri;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;

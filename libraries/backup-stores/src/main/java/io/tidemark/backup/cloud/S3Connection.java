@@ -2,6 +2,7 @@
 package io.tidemark.backup.cloud;
 
 import io.tidemark.backup.store.StoreException.Kind;
+import io.tidemark.backup.store.StoreUri;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,8 +65,7 @@ final class S3Connection {
         if (id.isEmpty()) {
             return defaultChain();
         }
-        String secret = uri.variable("AWS_SECRET_ACCESS_KEY")
-                .orElseThrow(() -> uri.invalid("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
+        String secret = uri.variable("AWS_SECRET_ACCESS_KEY").orElseThrow();
         Optional<String> token = uri.variable("AWS_SESSION_TOKEN");
         return StaticCredentialsProvider.create(
                 token.isPresent()

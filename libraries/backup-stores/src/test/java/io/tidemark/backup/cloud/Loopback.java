@@ -3,6 +3,7 @@ package io.tidemark.backup.cloud;
 
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStores;
+import io.tidemark.backup.store.StoreUri;
 import java.net.URI;
 import java.util.Map;
 

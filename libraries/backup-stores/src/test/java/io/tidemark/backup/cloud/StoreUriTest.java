@@ -4,6 +4,7 @@ package io.tidemark.backup.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.store.StoreUri;
 import java.net.URI;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -63,6 +63,11 @@ public final class ObjectStores {
                         : "Unknown repository scheme '" + scheme + "'. Use a directory, s3://, azure:// or gs://.");
     }
 
+    /** Fails like {@link #open(String, Map)} for a cloud location that is malformed, but loads no provider and contacts nothing. */
+    public static void checkCloud(String location, Map<String, String> environment) {
+        StoreUri.of(parse(location), environment);
+    }
+
     private static ObjectStore directory(String location) {
         Path path = Path.of(location);
         // The location is not quoted, as it may contain a secret.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.backup.cloud;
+package io.tidemark.backup.store;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** A validated {@code scheme://bucket/prefix?option=value}. Errors never quote a value, which could be a secret. */
-final class StoreUri {
+public final class StoreUri {
     private static final Pattern BUCKET = Pattern.compile("[A-Za-z0-9][\\w.-]{0,221}");
     private static final int IDLE_SECONDS_MAX = 30;
 
@@ -30,7 +30,7 @@ final class StoreUri {
     private final int timeoutSeconds;
     private final int attempts;
 
-    StoreUri(URI uri, Map<String, String> environment, String... vendorOptions) {
+    public StoreUri(URI uri, Map<String, String> environment, String... vendorOptions) {
         this.scheme = uri.getScheme().toLowerCase(Locale.ROOT);
         this.environment = environment;
         this.bucket = Objects.requireNonNullElse(uri.getAuthority(), "");
@@ -54,48 +54,93 @@ final class StoreUri {
         this.attempts = option("attempts").isPresent() ? number("attempts", 1, 100) : 0;
     }
 
-    String bucket() {
+    /**
+     * Checks a location of {@code s3}, {@code azure} or {@code gs} and its variables, as far as that needs neither the network nor the
+     * vendor's library.
+     *
+     * @throws IllegalArgumentException if they cannot work
+     */
+    public static StoreUri of(URI uri, Map<String, String> environment) {
+        return switch (uri.getScheme().toLowerCase(Locale.ROOT)) {
+            case "s3" -> new StoreUri(uri, environment, "region", "path-style").checkS3();
+            case "azure" -> new StoreUri(uri, environment, "account").checkAzure();
+            default -> new StoreUri(uri, environment).checkEndpoint();
+        };
+    }
+
+    private StoreUri checkEndpoint(String... variables) {
+        endpoint(variables);
+        return this;
+    }
+
+    private StoreUri checkS3() {
+        flag("path-style", false);
+        if (variable("AWS_ACCESS_KEY_ID").isPresent()
+                && variable("AWS_SECRET_ACCESS_KEY").isEmpty()) {
+            throw invalid("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not");
+        }
+        return checkEndpoint("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+    }
+
+    private StoreUri checkAzure() {
+        if (endpoint().isEmpty()
+                && (option("account").isPresent()
+                        || variable("AZURE_STORAGE_CONNECTION_STRING").isEmpty())) {
+            azureAccount();
+        }
+        return this;
+    }
+
+    public String azureAccount() {
+        return option("account", "AZURE_STORAGE_ACCOUNT")
+                .filter(name -> name.matches("[a-z0-9]{3,24}"))
+                .orElseThrow(
+                        () -> invalid(
+                                "name the storage account (3 to 24 lower-case letters and digits) with ?account=NAME or AZURE_STORAGE_ACCOUNT"));
+    }
+
+    public String bucket() {
         return bucket;
     }
 
     /** Empty, or ends with a slash. */
-    String prefix() {
+    public String prefix() {
         return prefix;
     }
 
-    String location() {
+    public String location() {
         String root = scheme + "://" + bucket + "/" + prefix;
         return root.substring(0, root.length() - 1);
     }
 
     /** The deadline of one request. */
-    Duration timeout() {
+    public Duration timeout() {
         return Duration.ofSeconds(timeoutSeconds);
     }
 
     /** How long to wait for a connection, or for the next byte of a response. */
-    Duration idleTimeout() {
+    public Duration idleTimeout() {
         return Duration.ofSeconds(Math.min(timeoutSeconds, IDLE_SECONDS_MAX));
     }
 
     /** The attempts per operation, or 0 to retry for a time. */
-    int attempts() {
+    public int attempts() {
         return attempts;
     }
 
     /** The option, or else the first of the environment variables that is set. */
-    Optional<String> option(String name, String... variables) {
+    public Optional<String> option(String name, String... variables) {
         return Optional.ofNullable(options.get(name)).or(() -> variable(variables));
     }
 
-    Optional<String> variable(String... names) {
+    public Optional<String> variable(String... names) {
         return Arrays.stream(names)
                 .map(name -> environment.getOrDefault(name, "").strip())
                 .filter(value -> !value.isEmpty())
                 .findFirst();
     }
 
-    boolean flag(String name, boolean defaultValue) {
+    public boolean flag(String name, boolean defaultValue) {
         String value = option(name).orElse(String.valueOf(defaultValue));
         if (!value.matches("true|false")) {
             throw invalid(name + " must be true or false");
@@ -103,11 +148,11 @@ final class StoreUri {
         return Boolean.parseBoolean(value);
     }
 
-    Optional<URI> endpoint(String... variables) {
+    public Optional<URI> endpoint(String... variables) {
         return option("endpoint", variables).map(this::httpUrl);
     }
 
-    IllegalArgumentException invalid(String reason) {
+    public IllegalArgumentException invalid(String reason) {
         return new IllegalArgumentException("Invalid " + scheme + ":// repository: " + reason + ".");
     }
 
