@@ -143,6 +143,24 @@ class InstallationTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aMistypedVoterIsReplacedAfterTheOthersWereInstalled(@TempDir Path directory) throws Exception {
+        try (Sandbox sandbox = hosts("mistyped", directory, 3)) {
+            sandbox.run(step("--host ").replace("node3", "ndoe3") + PATIENCE);
+            assertThat(sandbox.run(on(1, QUICK_INSTALL))).contains("has not begun");
+            sandbox.run(on(2, QUICK_INSTALL));
+
+            sandbox.run("tidemark cluster init prod --remove-host ndoe3.example.net --add-host node3.example.net=c");
+            String again = "/opt/tidemark/tidemark cluster install " + PROFILE + "bundles/$(hostname).example.net.zip";
+            sandbox.run(on(1, again + "\nsystemctl restart tidemark"));
+            sandbox.run(on(2, again + "\nsystemctl restart tidemark"));
+            sandbox.run(on(3, QUICK_INSTALL));
+
+            awaitInSync(sandbox, 3);
+        }
+    }
+
     private static Sandbox hosts(String name, Path directory, int count) throws IOException, InterruptedException {
         // The service user starts commands in this directory.
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
