@@ -80,7 +80,7 @@ public final class ErasedCopies {
 
     /** Completes the reason of a copy that an erasure must search. */
     public static String repeat(Retraction erasure) {
-        return "run its 'tidemark topic erase' again with --repeat " + RetractedSpans.idOf(erasure);
+        return "run its 'tidemark topic erase' again with --repeat " + RetractedSpans.idOf(erasure) + ".CHECK";
     }
 
     /** The report that lifts a copy's rate limit. */

@@ -16,6 +16,7 @@ import io.tidemark.repair.ErasurePlan;
 import io.tidemark.repair.RepairTarget;
 import io.tidemark.repair.Selection;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -52,10 +53,22 @@ public final class TopicErase implements Callable<Integer> {
 
     @Option(
             names = "--repeat",
-            paramLabel = "ID",
+            paramLabel = "ID.CHECK",
             description =
-                    "Search another copy for this erasure. Give the same topics and selection, which no cluster keeps.")
+                    "Search another copy for this erasure, as its command printed it. The selection must be the same.")
     private @Nullable String repeated;
+
+    @Option(
+            names = "--former-name",
+            paramLabel = "NAME",
+            description = "Dead letters that name this topic are of the given topics; may be repeated.")
+    private List<String> formerNames = new ArrayList<>();
+
+    @Option(
+            names = "--foreign-name",
+            paramLabel = "NAME",
+            description = "Dead letters that name this topic are of another one; may be repeated.")
+    private List<String> foreignNames = new ArrayList<>();
 
     @ArgGroup(exclusive = false)
     private @Nullable RepositoryOptions backup;
@@ -69,9 +82,10 @@ public final class TopicErase implements Callable<Integer> {
     @Mixin
     private OutputOptions output = new OutputOptions();
 
-    /** @param id null for a plan, and if the cluster had none of the records */
+    /** @param id null for a plan, and if the cluster had none of the records, as is {@code repeat} */
     private record Result(
             @Nullable String id,
+            @Nullable String repeat,
             boolean erased,
             long backupRecords,
             long deadLetters,
@@ -88,6 +102,12 @@ public final class TopicErase implements Callable<Integer> {
         if (reason.isBlank() && consent.isConfirmed()) {
             throw CommandException.usage("--yes needs --reason, which tells others why the records are gone");
         }
+        Map<String, Boolean> names = new HashMap<>();
+        foreignNames.forEach(name -> names.put(name, false));
+        formerNames.forEach(name -> names.put(name, true));
+        if (formerNames.stream().anyMatch(foreignNames::contains)) {
+            throw CommandException.usage("a name cannot be both a --former-name and a --foreign-name");
+        }
         Selection selection = options.parse(System.currentTimeMillis());
         try (RepairTarget target = session.repairTarget(cluster.clientConfig(Map.of()));
                 ObjectStore store = backup == null ? null : backup.openStore()) {
@@ -95,7 +115,8 @@ public final class TopicErase implements Callable<Integer> {
                     backup == null || store == null ? null : Repository.open(store, backup.passphrase());
             return run(
                     selection,
-                    new ErasurePlan(target, options.scope(selection, target.topics()), reason, repository, repeated));
+                    new ErasurePlan(
+                            target, options.scope(selection, target.topics()), reason, repository, repeated, names));
         }
     }
 
@@ -118,9 +139,11 @@ public final class TopicErase implements Callable<Integer> {
             applied.obstacles().forEach(obstacle -> incomplete.add("the repository is not clean yet: " + obstacle));
         }
         incomplete.forEach(terminal::warn);
+        String repeat = applied == null || applied.id() == null ? null : plan.repetition();
         if (output.isJson()) {
             terminal.json(new Result(
                     applied == null ? null : applied.id(),
+                    repeat,
                     applied != null,
                     applied == null ? plan.backupRecords() : applied.backupRecords(),
                     applied == null ? 0 : applied.deadLetters(),
@@ -133,6 +156,10 @@ public final class TopicErase implements Callable<Integer> {
                     + (applied.id() == null ? "" : ", as erasure " + applied.id())
                     + (backup == null ? "" : ", and " + applied.backupRecords() + " in the repository")
                     + ". 'tidemark topic erasures --wait' returns once their bytes are gone.");
+            if (repeat != null) {
+                terminal.line("A search of another copy needs --repeat " + repeat
+                        + ". No cluster keeps that, so note it, as privately as the selection.");
+            }
         }
         if (applied == null) {
             terminal.news(

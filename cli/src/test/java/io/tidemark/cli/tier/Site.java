@@ -90,6 +90,11 @@ final class Site implements AutoCloseable {
         return ended.out() + ended.err();
     }
 
+    /** The option that repeats the erasure whose command has printed this. */
+    static String repeat(String output) {
+        return output.replaceFirst("(?s).*( --repeat \\w+\\.\\w+).*", "$1");
+    }
+
     static ProducerRecord record(String topic, int partition, String label) {
         byte[] value = new byte[VALUE_BYTES];
         new Random(label.hashCode()).nextBytes(value);

@@ -74,10 +74,16 @@ class UnseenRecordsTest {
         Site.eventually(() -> assertThat(site.read("t")).hasSize(records));
     }
 
+    /** Returns what {@code --repeat} takes. */
     private static String erase(Site site, String selection) {
         CommandRun run = site.run("topic erase t " + selection + YES);
         assertThat(run.out()).as(run.err()).contains("as erasure");
-        return run.out().replaceFirst("(?s).*as erasure (\\w+).*", "$1");
+        return run.out().replaceFirst("(?s).*(?:as erasure|--repeat) (\\w+(\\.\\w+)?).*", "$1");
+    }
+
+    /** The id without its check value. */
+    private static String listed(String id) {
+        return id.replaceFirst("\\..*", "");
     }
 
     private static void assertGone(Site site) {
@@ -109,6 +115,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aReplicaThatWasDownLosesTheOlderValueOfAnErasedKey() {
         try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
             site.run(0, COMPACTED + " --replication-factor 3");
@@ -131,6 +138,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aRepeatedSearchKeepsTheKeysForAReplicaThatIsDown() {
         try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
             site.run(0, COMPACTED + " --replication-factor 3");
@@ -152,6 +160,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aRepeatedSearchOfTheSourceDoesNotClearAStandby() {
         try (Site site = new Site(null);
                 Site standby = standby()) {
@@ -169,6 +178,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aTopicRestoredWithAnOlderValueStaysReadableAndPendingUntilItIsSearched() {
         String repo = " --repo " + directory;
         try (Site site = new Site(null);
@@ -221,6 +231,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void anOlderValueGoesWhileAnotherReplicaIsDown() {
         try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
             site.cluster.stop(compactWithoutNodeThree(site));
@@ -235,6 +246,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void copiesOfATopicThatIsNoLongerCompactedArePendingUntilItIsAgain() {
         try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
             compactWithoutNodeThree(site);
@@ -250,7 +262,72 @@ class UnseenRecordsTest {
         }
     }
 
-    /** The standby has only a value that the source has compacted. Returns the erasure's id. */
+    @Test
+    void aPartOfAKeyIsRefusedWhereNothingWouldReplaceItsOlderValue() {
+        try (Site site = new Site(null)) {
+            Header leak = new Header("leak", bytes("4111"));
+            site.run(0, COMPACTED);
+            write(site, "t", "ann", "v-secret", leak);
+            write(site, "t", "ann", "v-latest", leak);
+            write(site, "t", "bob", "v-kept");
+            compactTo(site, 2);
+            String erase = "topic erase t --header leak=4111" + YES;
+
+            site.run(0, "topic set-state t read-only");
+            assertThat(site.run(1, erase)).contains("--key alone", "make it writable");
+            site.run(0, "topic set-state t writable");
+            site.run(0, "topic alter t --set cleanup.policy=delete --yes");
+            assertThat(site.run(1, erase)).contains("--key alone", "cleanup.policy=compact");
+
+            assertThat(site.read("t")).hasSize(2);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void anErasedKeyLosesItsOlderValueInATopicThatWasNotCompactedAtTheTime() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            compactWithoutNodeThree(site);
+            site.run(0, "topic alter t --set cleanup.policy=delete --yes");
+            site.run(0, "topic release t --yes");
+
+            erase(site, "--key ann");
+            Site.eventually(() -> assertThat(new MarkerSearch("v-latest")
+                            .filesUnder(site.cluster.dataDirectory(3).resolve("topics")))
+                    .allMatch(file -> file.toString().endsWith("journal")));
+            site.run(0, "topic alter t --set cleanup.policy=compact --yes");
+
+            site.run(0, WAIT);
+            assertGone(site);
+        }
+    }
+
+    @Test
+    void aRepetitionWithAnotherSelectionIsRefused() {
+        String repo = " --repo " + directory;
+        try (Site site = new Site(null)) {
+            site.run(0, "topic create t --partitions 1");
+            write(site, "t", "ann", "v-secret");
+            write(site, "t", "ann", "v-latest");
+            site.run(0, "backup run --topic t" + repo);
+            site.run(0, "topic trim t --partition 0 --before 1 --yes");
+            String id = erase(site, "--key ann --key cyd");
+            String repeat = YES + repo + " --repeat ";
+
+            assertThat(site.run(1, "topic erase t --key anne --key cyd" + repeat + id))
+                    .contains("another selection");
+            assertThat(site.run(1, "topic erase t --key ann --key cyd" + repeat + listed(id)))
+                    .contains("check value");
+            assertThat(site.run(3, "topic erasures t")).doesNotContain(id.substring(id.indexOf('.')));
+            site.run(0, "topic erase t --key cyd --key ann" + repeat + id);
+
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+            site.run(0, "topic erase t --key ann" + repeat + listed(id) + ".unchecked");
+            assertThat(site.run("topic erasures t").out()).contains("unchecked selection");
+        }
+    }
+
+    /** The standby has only a value that the source has compacted. Returns the erasure's id and check value. */
     private static String eraseBehind(Site site, Site standby) {
         site.run(0, COMPACTED);
         write(site, "t", "ann", "v-secret");
@@ -267,6 +344,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aStandbyThatNeverHadTheErasedRecordIsPendingUntilItCopiesAgain() {
         try (Site site = new Site(null);
                 Site standby = standby()) {
@@ -288,15 +366,16 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aStandbyThatFailsOverBehindTheSearchNeedsItsOwnAndThenConfirmsToTheOldSource() {
         try (Site site = new Site(null);
                 Site standby = standby()) {
             String id = eraseBehind(site, standby);
             standby.run("mirror failover dr --yes");
             Site.eventually(
-                    () -> assertThat(standby.run("topic erasures t").out()).contains(id));
+                    () -> assertThat(standby.run("topic erasures t").out()).contains(listed(id)));
 
-            assertThat(standby.run(3, "topic erasures t --wait --timeout 4s")).contains("--repeat " + id);
+            assertThat(standby.run(3, "topic erasures t --wait --timeout 4s")).contains("--repeat " + listed(id));
             standby.run(0, "topic erase t --key ann --repeat " + id + YES);
 
             site.run(0, WAIT);
@@ -305,6 +384,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aStandbyConfirmsAfterASwitchover() {
         String repo = " --repo " + directory;
         try (Site site = new Site(null);
@@ -326,6 +406,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aRepositoryWithDeletedRecordsIsPendingUntilItIsSearched() {
         try (Site site = new Site(null)) {
             String full = " --repo " + directory.resolve("full");
@@ -346,9 +427,9 @@ class UnseenRecordsTest {
 
             assertThat(site.run(3, WAIT))
                     .containsPattern("backup-\\w+ +clean")
-                    .containsPattern("backup-\\w+ +pending .*--repeat " + id);
+                    .containsPattern("backup-\\w+ +pending .*--repeat " + listed(id));
             site.run(0, "backup restore --rename t=early --yes --to-time " + untrimmedMs + full);
-            assertThat(site.run(3, "topic erasures early --wait --timeout 3s")).contains("--repeat " + id);
+            assertThat(site.run(3, "topic erasures early --wait --timeout 3s")).contains("--repeat " + listed(id));
             site.run(3, "topic erase t --key bob" + YES + full);
             site.run(1, "topic erase t --key ann --repeat 0123" + YES + full);
             site.run("topic erase t --key ann --repeat " + id + YES + full);
@@ -362,6 +443,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void aBatchThatLostItsTrimmedRecordsDoesNotCountAsCompacted() {
         try (Site site = new Site(null);
                 Site standby = standby()) {
@@ -388,6 +470,7 @@ class UnseenRecordsTest {
     }
 
     @Test
+    @Tag("full")
     void trimmedRecordsAndLettersLeaveTheDiskAndTheTier() {
         try (Site site = new Site(directory)) {
             site.run(0, "topic create t --partitions 1" + Site.TIERED);

@@ -27,7 +27,6 @@ final class BackupSelector implements Prune.Selector {
     private final Set<ByteString> lineage;
     private final Set<String> names;
     private final Set<Integer> partitions;
-    private final Set<String> letterTopics;
     private final DeadLetterSearch letters;
     private final Map<Integer, Selection> byTimeline = new HashMap<>();
     private final Set<Integer> letterTimelines = new HashSet<>();
@@ -42,9 +41,7 @@ final class BackupSelector implements Prune.Selector {
             List<Retraction> rows,
             Set<ByteString> lineage,
             Set<Integer> partitions,
-            Set<String> letterTopics,
             DeadLetterSearch letters) {
-        this.letterTopics = letterTopics;
         this.letters = letters;
         this.scope = scope;
         this.rows = rows;
@@ -78,7 +75,9 @@ final class BackupSelector implements Prune.Selector {
         boolean isChosen = ErasurePlan.namesOffsets(scope.selection())
                 ? isLatest && scope.topicIds().contains(topicId)
                 : lineage.contains(topicId) || RelatedTopics.isFormer(topic.name(), names);
-        if (letterTopics.contains(topic.name())) {
+        if (topic.versions().stream()
+                .anyMatch(
+                        version -> letters.searches(topicId, version.settings().name()))) {
             letterTimelines.add(timeline.id());
         }
         if (!isChosen || !(partitions.isEmpty() || partitions.contains(timeline.partition()))) {
@@ -99,7 +98,7 @@ final class BackupSelector implements Prune.Selector {
         Set<Long> ofLetters = new HashSet<>();
         if (letterTimelines.contains(timeline.id())) {
             for (RecordView record : batch.records()) {
-                if (letters.isOfErased(record)) {
+                if (letters.isOfErased(record, stored.arrivalMs())) {
                     ofLetters.add(record.offset());
                 }
             }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.repair;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.warning.Names;
+import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.SpanOffsets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -14,31 +17,66 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Finds the dead letters of erased records, by the headers that name their origin. A letter can outlast its record, so its own key and headers count too. */
 final class DeadLetterSearch {
     private static final String PREFIX = "__dlq.errors.";
 
-    /** By topic name and partition. */
-    private final Map<List<String>, List<SpanOffsets>> erased = new HashMap<>();
+    /** By partition number. */
+    private final Map<String, List<Span>> erased = new HashMap<>();
+
+    /** By partition number, the topics whose letters the content selects. */
+    private final Map<String, Set<ByteString>> searched = new HashMap<>();
 
     private final Content content;
-    /** The origins whose letters the content selects. */
-    private final Set<List<String>> searched = new HashSet<>();
+    private final TopicNames names;
+    private final Set<ByteString> topicIds;
+    private final Map<String, ByteString> idsByName = new HashMap<>();
+    private final Set<String> groupTopics;
+    private final Set<String> unknownNames = new TreeSet<>();
 
-    /** @param rows erasures with the names of their topics */
-    DeadLetterSearch(List<Retraction> rows, Scope scope) {
+    private record Span(ByteString topicId, SpanOffsets offsets) {}
+
+    /**
+     * @param rows erasures of the scope's topics
+     * @param groupTopics the dead-letter topics that groups name
+     */
+    DeadLetterSearch(List<Retraction> rows, Scope scope, TopicNames names, Set<String> groupTopics) {
         this.content = scope.selection().content();
-        if (ErasurePlan.isByContentAlone(scope.selection())) {
-            scope.partitions().forEach(each -> searched.add(List.of(each.topic(), String.valueOf(each.partition()))));
+        this.names = names;
+        this.topicIds = scope.topicIds();
+        this.groupTopics = groupTopics;
+        for (TransferPartition each : scope.partitions()) {
+            idsByName.put(each.topic(), each.topicId());
+            if (ErasurePlan.isByContentAlone(scope.selection())) {
+                searched.computeIfAbsent(String.valueOf(each.partition()), key -> new HashSet<>())
+                        .add(each.topicId());
+            }
         }
         for (Retraction row : rows) {
             for (RetractedSpan span : row.getSpansList()) {
-                erased.computeIfAbsent(
-                                List.of(row.getTopic(), String.valueOf(span.getPartition())), key -> new ArrayList<>())
-                        .add(new SpanOffsets(span));
+                erased.computeIfAbsent(String.valueOf(span.getPartition()), key -> new ArrayList<>())
+                        .add(new Span(row.getTopicId(), new SpanOffsets(span)));
             }
+        }
+    }
+
+    /** Whether a topic may have letters, by any name that it has had. */
+    boolean searches(ByteString topicId, String name) {
+        return Stream.concat(Stream.of(name), names.of(topicId).stream())
+                .map(ReservedNames::formerName)
+                .anyMatch(each -> groupTopics.contains(each) || names.mayHaveLetters(each, topicIds));
+    }
+
+    /** Throws if a letter that it has read may or may not be of an erased record. */
+    void requireKnownOrigins() {
+        if (!unknownNames.isEmpty()) {
+            throw new RepairException("some dead letters match, but it is unknown whether their topic was one of these"
+                    + " under an earlier name: " + Names.brief(unknownNames) + ". Nothing was changed; pass each name"
+                    + " as --former-name to erase its matching letters, or as --foreign-name to keep them");
         }
     }
 
@@ -49,7 +87,7 @@ final class DeadLetterSearch {
                 partition -> {
                     LogWalk walk = new LogWalk(partition, LogWalk.Range.ofOffsets(0, LogWalk.CURRENT_END), batch -> {
                         for (RecordView record : batch.records()) {
-                            if (isOfErased(record)) {
+                            if (isOfErased(record, batch.arrivalMs())) {
                                 letters.add(partition.byName(), record.offset());
                             }
                         }
@@ -57,8 +95,9 @@ final class DeadLetterSearch {
                     });
                     return new LogScanner.Task(walk, () -> {
                         if (walk.state() != LogWalk.State.DONE) {
-                            throw new RepairException("the records are erased, but the dead letters in " + partition
-                                    + " could not be read to their end; run the command again");
+                            throw new RepairException(
+                                    "the dead letters in " + partition
+                                            + " could not be read to their end, so the erasure is incomplete; run the command again");
                         }
                         onEnd.accept(walk);
                     });
@@ -68,7 +107,7 @@ final class DeadLetterSearch {
     }
 
     /** A letter of a letter has these headers twice. */
-    boolean isOfErased(RecordView record) {
+    boolean isOfErased(RecordView record, long arrivalMs) {
         Map<String, String> origin = new HashMap<>();
         for (RecordHeader header : record.headers()) {
             byte[] value = header.value();
@@ -80,13 +119,27 @@ final class DeadLetterSearch {
             if (!header.key().equals(PREFIX + "offset") || !text.matches("\\d{1,18}")) {
                 continue;
             }
-            List<String> partition = List.of(origin.getOrDefault("topic", ""), origin.getOrDefault("partition", ""));
-            if ((searched.contains(partition) && content.matches(record))
-                    || erased.getOrDefault(partition, List.of()).stream()
-                            .anyMatch(span -> span.has(Long.parseLong(text)))) {
+            String partition = origin.getOrDefault("partition", "");
+            long offset = Long.parseLong(text);
+            Set<ByteString> matching =
+                    new HashSet<>(content.matches(record) ? searched.getOrDefault(partition, Set.of()) : Set.of());
+            erased.getOrDefault(partition, List.of()).stream()
+                    .filter(span -> span.offsets.has(offset))
+                    .forEach(span -> matching.add(span.topicId));
+            if (!matching.isEmpty() && isOneOf(matching, origin.getOrDefault("topic", ""), arrivalMs)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isOneOf(Set<ByteString> topics, String name, long arrivalMs) {
+        TopicNames.Owner owner = topics.contains(idsByName.getOrDefault(name, ByteString.EMPTY))
+                ? TopicNames.Owner.CHOSEN
+                : names.owner(name, arrivalMs, topics);
+        if (owner == TopicNames.Owner.UNKNOWN) {
+            unknownNames.add(name);
+        }
+        return owner == TopicNames.Owner.CHOSEN;
     }
 }

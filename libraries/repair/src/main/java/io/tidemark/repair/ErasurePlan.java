@@ -13,11 +13,11 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ErasureSearch;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
-import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
 import io.tidemark.wire.TopicStates;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An erasure whose records have been found. Nothing changes before {@link #apply}. */
 public final class ErasurePlan {
-    /** Ends the id of the rows for an erasure's dead letters. */
+    /** Is in the id of the rows for an erasure's dead letters. */
     static final String LETTERS = "-letters";
 
     private static final int ID_CHARS = 12;
@@ -48,6 +48,8 @@ public final class ErasurePlan {
     /** The id that the listing shows: this plan's own, or that of the erasure which it repeats. */
     private final String erasureId;
 
+    private final @Nullable ErasureId repeated;
+
     private final RepairTarget target;
     private final String reason;
     private final @Nullable Repository repository;
@@ -56,13 +58,13 @@ public final class ErasurePlan {
     private final Set<Integer> partitionNumbers;
 
     private final Scope scope;
-    private final Set<String> letterTopics;
+    private final TopicNames names;
+    private final Set<String> groupTopics;
     private final Findings findings;
     private final List<Retraction> rows;
     private final long backupRecords;
     private final List<String> unsearched = new ArrayList<>();
-    /** Null unless the plan had to search them, which it does only if it erases no record. */
-    private final @Nullable List<Retraction> knownLetters;
+    private final List<Retraction> letters;
 
     /**
      * What an erasure has done.
@@ -77,7 +79,8 @@ public final class ErasurePlan {
     /**
      * Reads the selected records, in the topics and their other copies in this cluster and in the repository.
      *
-     * @param repeated the id of an earlier erasure with the same selection, or null
+     * @param repeat the {@link #repetition} of an earlier erasure with the same selection, or null
+     * @param formerNames for names in dead letters, whether these topics had them
      * @throws RepairException if the erasure would change nothing, exceed a limit, or miss records
      */
     public ErasurePlan(
@@ -85,13 +88,16 @@ public final class ErasurePlan {
             Scope named,
             String reason,
             @Nullable Repository repository,
-            @Nullable String repeated) {
-        this.erasureId = repeated == null ? id : repeated;
+            @Nullable String repeat,
+            Map<String, Boolean> formerNames) {
+        this.repeated = repeat == null ? null : ErasureId.parse(repeat);
+        this.erasureId = repeated == null ? id : repeated.id();
+        boolean isUnchecked = repeated != null && repeated.isUnchecked();
         this.target = target;
-        this.reason = reason;
+        this.reason = isUnchecked ? "(unchecked selection) " + reason : reason;
         this.repository = repository;
         this.topics = target.topics();
-        requireDiscreet(named.selection().content());
+        requireDiscreet(named.selection().content(), reason);
         if (repository != null) {
             repository.requireCluster(target.admin.describeCluster().getClusterId());
         }
@@ -100,24 +106,22 @@ public final class ErasurePlan {
         this.partitionNumbers =
                 isOnePartition ? Set.of(named.partitions().get(0).partition()) : Set.of();
         this.scope = withRelated(named);
-        if (repeated == null) {
-            // The search can take long, so a refusal of the topics or the user comes first.
-            target.retractions.validate(
-                    RETRACT,
-                    scope.topicIds().stream().map(topicId -> empty(topicId, id)).toList());
-        } else if (erasures().stream().map(RetractedSpans::idOf).noneMatch(repeated::equals)) {
-            throw new RepairException(
-                    "these topics have no erasure " + repeated + "; 'tidemark topic erasures' lists them");
-        }
-        this.letterTopics = letterTopics();
+        // The search can take long, so a refusal of the topics or the user comes first.
+        requireAllowed();
+        this.names = new TopicNames(topics, target.admin.listTopicLifetimes(0).getTopicsList(), formerNames);
+        this.groupTopics = groupTopics();
         this.findings = search(scope);
         requireReverted();
-        this.backupRecords = repository == null ? 0 : Prune.countErased(repository, selector(List.of()));
+        List<Retraction> found = rows(scope, findings, id);
+        DeadLetterSearch letterSearch = letterSearch(found);
+        this.backupRecords = repository == null ? 0 : Prune.countErased(repository, selector(List.of(), letterSearch));
+        List<Retraction> foundLetters = deadLetters(letterSearch, id + LETTERS);
+        letterSearch.requireKnownOrigins();
         // A row makes every copy confirm again, which the search of one more repository must not.
         boolean needsRows = !findings.counts.isEmpty()
+                || isUnchecked
                 || (repeated == null ? backupRecords > 0 || !findings.unseen.isEmpty() : repository == null);
-        this.knownLetters = needsRows ? null : deadLetters();
-        boolean hasLetters = knownLetters != null && count(knownLetters) > 0;
+        boolean hasLetters = count(foundLetters) > 0;
         if (!needsRows && !hasLetters && erasures().isEmpty()) {
             throw scope.nothingMatches(findings);
         } else if (findings.counts.isEmpty() && backupRecords == 0 && repeated == null) {
@@ -125,10 +129,27 @@ public final class ErasurePlan {
                     "found no records " + scope.selection().describe()
                             + ", so check the selection; the erasure removes only dead letters, and the bytes of deleted records");
         }
-        this.rows = needsRows || hasLetters
-                ? withSearches(rows(scope, findings, id), scope.topicIds(), findings, id)
-                : List.of();
+        this.rows = needsRows || hasLetters ? withSearches(found, scope.topicIds(), findings, id) : List.of();
+        this.letters = rows.isEmpty() ? List.of() : foundLetters;
         noteOtherCopies();
+    }
+
+    private void requireAllowed() {
+        if (repeated == null) {
+            target.retractions.validate(
+                    RETRACT,
+                    scope.topicIds().stream().map(topicId -> empty(topicId, id)).toList());
+        } else if (erasures().stream().map(RetractedSpans::idOf).noneMatch(erasureId::equals)) {
+            throw new RepairException(
+                    "these topics have no erasure " + erasureId + "; 'tidemark topic erasures' lists them");
+        } else {
+            repeated.requireSelection(scope.selection(), partitionNumbers);
+        }
+    }
+
+    /** What a search of another copy must be given. It has a digest of the selection, so it must not be stored in a cluster. */
+    public String repetition() {
+        return (repeated == null ? ErasureId.of(id, scope.selection(), partitionNumbers) : repeated).toString();
     }
 
     static boolean namesOffsets(Selection selection) {
@@ -136,7 +157,7 @@ public final class ErasurePlan {
                 || (!selection.isByTime() && selection.endOffset() != Long.MAX_VALUE);
     }
 
-    private void requireDiscreet(Content content) {
+    private static void requireDiscreet(Content content, String reason) {
         Stream.concat(
                         content.keys().stream(),
                         content.headers().values().stream().flatMap(Set::stream))
@@ -219,15 +240,25 @@ public final class ErasurePlan {
                 .map(PartitionTally.Counts::topic)
                 .collect(Collectors.toCollection(TreeSet::new));
         for (TopicDescription topic : chosen(scope)) {
-            if (visible.contains(topic.getName())
-                    && topic.getStatus().getState() == TopicState.TOPIC_STATE_UNSPECIFIED
-                    && isCompacted(topic)) {
-                throw new RepairException(
-                        "topic " + topic.getName() + " is compacted, so nothing was changed; erase whole"
-                                + " keys with --key alone, or first run 'tidemark topic retract' with this selection, which gives"
-                                + " each key its last good value");
+            String remedy = visible.contains(topic.getName()) ? remedy(topic) : null;
+            if (remedy != null) {
+                throw new RepairException("topic " + topic.getName() + " is compacted, or was, so nothing was changed;"
+                        + " erase whole keys with --key alone, or first " + remedy
+                        + "run 'tidemark topic retract' on it with"
+                        + " this selection, which gives each key its last good value");
             }
         }
+    }
+
+    /** What must precede the retraction; null if no copy can have an older value that nothing replaces. */
+    private @Nullable String remedy(TopicDescription topic) {
+        List<SearchedPartition> logs = findings.unseen.getOrDefault(topic.getTopicId(), List.of());
+        if (!isCompacted(topic)) {
+            return logs.stream().anyMatch(SearchedPartition::getWasCleaned) ? "set cleanup.policy=compact and " : null;
+        } else if (topic.getStatus().getState() == TopicState.TOPIC_STATE_UNSPECIFIED) {
+            return "";
+        }
+        return logs.stream().anyMatch(log -> log.getCompactedEndOffset() > 0) ? "make it writable and " : null;
     }
 
     private boolean isCompacted(TopicDescription topic) {
@@ -289,19 +320,23 @@ public final class ErasurePlan {
                 .toList();
     }
 
-    private BackupSelector selector(List<Retraction> known) {
+    private BackupSelector selector(List<Retraction> known, DeadLetterSearch letterSearch) {
         Set<ByteString> lineage = chosen(scope).stream()
                 .flatMap(topic -> RelatedTopics.lineage(topic).stream())
                 .collect(Collectors.toSet());
-        return new BackupSelector(
-                scope, known, lineage, partitionNumbers, letterTopics, new DeadLetterSearch(erasures(), scope));
+        return new BackupSelector(scope, known, lineage, partitionNumbers, letterSearch);
+    }
+
+    private DeadLetterSearch letterSearch(List<Retraction> planned) {
+        return new DeadLetterSearch(
+                Stream.concat(erasures().stream(), planned.stream()).toList(), scope, names, groupTopics);
     }
 
     private void noteOtherCopies() {
-        Set<String> names =
+        Set<String> present =
                 scope.partitions().stream().map(TransferPartition::topic).collect(Collectors.toSet());
         for (TopicListing deleted : target.admin.listDeletedTopics()) {
-            if (RelatedTopics.isFormer(deleted.getName(), names)) {
+            if (RelatedTopics.isFormer(deleted.getName(), present)) {
                 unsearched.add("the deleted topic " + deleted.getName()
                         + " may have the records until its purge; purge it, or undelete it and erase them there");
             }
@@ -312,7 +347,7 @@ public final class ErasurePlan {
                 && LaggingCopies.recorded(target.admin).getStatusesList().stream()
                         .anyMatch(status -> ids.contains(status.getTopicId()) && status.getRestorableUntilMs() > 0)) {
             unsearched.add("a backup may have matching records that the cluster has deleted; repeat the command with"
-                    + " --repo for each repository, and with --repeat and the erasure's id");
+                    + " --repo for each repository, and with --repeat");
         }
     }
 
@@ -337,17 +372,21 @@ public final class ErasurePlan {
 
     /** Throws if the cluster would refuse the plan. */
     public void validate() {
-        RetractionParts.batches(rows).forEach(change -> target.retractions.validate(RETRACT, change));
+        Stream.of(rows, letters)
+                .flatMap(each -> RetractionParts.batches(each).stream())
+                .forEach(change -> target.retractions.validate(RETRACT, change));
     }
 
     /** Erases the records, then their dead letters, and then rewrites the repository. */
     public Applied apply() {
         validate();
         List<Integer> fenced = store(rows);
-        List<Retraction> letters = knownLetters == null ? deadLetters() : knownLetters;
-        letters = rows.isEmpty() && count(letters) == 0 ? List.of() : letters;
         store(letters);
-        long lettersErased = count(letters);
+        // No new letter gets a copy of an erased record, but some may have been written since the plan.
+        List<Retraction> late =
+                findings.counts.isEmpty() ? List.of() : deadLetters(letterSearch(List.of()), id + LETTERS + "-late");
+        store(count(late) == 0 ? List.of() : late);
+        long lettersErased = count(letters) + count(late);
         String stored = rows.isEmpty() && erasureId.equals(id) ? null : erasureId;
         if (repository == null) {
             return new Applied(stored, lettersErased, 0, fenced, List.of());
@@ -355,8 +394,12 @@ public final class ErasurePlan {
         List<Retraction> all = target.retractions.list(List.of()).stream()
                 .filter(Retraction::getErased)
                 .toList();
-        Prune.Outcome outcome =
-                Prune.run(repository, 0, Duration.ZERO, false, selector(all).of(stored == null ? "" : stored));
+        Prune.Outcome outcome = Prune.run(
+                repository,
+                0,
+                Duration.ZERO,
+                false,
+                selector(all, letterSearch(List.of())).of(stored == null ? "" : stored));
         confirm(target.admin, repository, outcome);
         return new Applied(stored, lettersErased, outcome.records(), fenced, obstacles(outcome));
     }
@@ -381,39 +424,33 @@ public final class ErasurePlan {
         return fenced;
     }
 
-    /** The default ones of the topics, and all that groups name. */
-    private Set<String> letterTopics() {
-        Set<String> names = new TreeSet<>();
+    private Set<String> groupTopics() {
+        Set<String> named = new TreeSet<>();
         try (var groups = target.groups.get()) {
             groups.listGroupConfigs()
                     .getGroupsList()
-                    .forEach(group -> names.add(group.getConfigsOrDefault(DEAD_LETTER_TOPIC, "")));
+                    .forEach(group -> named.add(group.getConfigsOrDefault(DEAD_LETTER_TOPIC, "")));
         }
-        chosen(scope).forEach(topic -> names.add(topic.getName() + ReservedNames.DEAD_LETTER_SUFFIX));
-        return names;
+        named.remove("");
+        return named;
     }
 
-    /** No new letter gets a copy of an erased record, so the search follows the erasure. */
-    private List<Retraction> deadLetters() {
+    private List<Retraction> deadLetters(DeadLetterSearch letterSearch, String rowId) {
         List<TransferPartition> partitions = topics.stream()
-                .filter(topic -> letterTopics.contains(topic.getName()))
+                .filter(topic -> letterSearch.searches(topic.getTopicId(), topic.getName()))
                 .flatMap(topic -> LogScanner.partitionsOf(topic).stream())
                 .toList();
         Findings searched = new Findings();
-        ListedRecords letters =
-                new DeadLetterSearch(erasures(), scope).run(target.scanner, partitions, searched::addUnseen);
+        ListedRecords found = letterSearch.run(target.scanner, partitions, searched::addUnseen);
         Scope wanted =
-                new Scope(partitions, Selection.ofAll(Set.of()).with(new Content(Set.of(), Map.of(), letters)), true);
+                new Scope(partitions, Selection.ofAll(Set.of()).with(new Content(Set.of(), Map.of(), found)), true);
         Set<ByteString> trimmed = topics.stream()
                 .filter(topic -> !TopicStates.isCopy(topic.getStatus().getState()))
                 .map(TopicDescription::getTopicId)
                 .filter(searched.unseen::containsKey)
                 .collect(Collectors.toSet());
         return withSearches(
-                letters.count() == 0 ? List.of() : rows(wanted, search(wanted), id + LETTERS),
-                trimmed,
-                searched,
-                id + LETTERS);
+                found.count() == 0 ? List.of() : rows(wanted, search(wanted), rowId), trimmed, searched, rowId);
     }
 
     /** Tells the cluster which erasures a prune has carried out. */

@@ -29,6 +29,14 @@ public final class ListedRecords {
                 .sum();
     }
 
+    /** Tells apart two lists, whatever their topics are called. */
+    long digest() {
+        return offsets.entrySet().stream()
+                .mapToLong(each -> each.getValue().stream()
+                        .reduce(each.getKey().partition() + 1, (digest, offset) -> 1_000_003 * digest + offset))
+                .sum();
+    }
+
     Roaring64NavigableMap of(TopicPartition partition) {
         return offsets.getOrDefault(partition, new Roaring64NavigableMap());
     }

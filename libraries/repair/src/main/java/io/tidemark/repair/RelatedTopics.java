@@ -3,17 +3,16 @@ package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.v1.TopicOrigin;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.TopicAncestors;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/** Finds the topics that a restore or a failback has left with the records of another. Pure. */
+/** Finds the topics that a restore, a mirror or a failback has left with the records of another. Pure. */
 final class RelatedTopics {
     private RelatedTopics() {}
 
@@ -45,10 +44,6 @@ final class RelatedTopics {
     }
 
     static Set<ByteString> lineage(TopicDescription topic) {
-        return Stream.concat(
-                        Stream.of(topic.getTopicId()),
-                        topic.getStatus().getOriginsList().stream().map(TopicOrigin::getTopicId))
-                .filter(id -> !id.isEmpty())
-                .collect(Collectors.toSet());
+        return TopicAncestors.lineage(topic.getTopicId(), topic.getStatus());
     }
 }

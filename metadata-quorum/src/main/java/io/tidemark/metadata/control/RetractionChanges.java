@@ -18,6 +18,7 @@ import io.tidemark.v1.ChangeRetractions;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.SearchedPartition;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
@@ -151,7 +152,7 @@ final class RetractionChanges {
             row.setSearch(given.getSearch());
         }
         return put(row.setErased(given.getErased())
-                .setWholeKeys(given.getErased() && given.getWholeKeys() && isCompacted)
+                .setWholeKeys(given.getErased() && given.getWholeKeys() && (isCompacted || wasCompacted(topic, given)))
                 .setId(given.getId())
                 .setTopicId(given.getTopicId())
                 .setVersion(1)
@@ -163,6 +164,15 @@ final class RetractionChanges {
                 .setTimeMs(Math.max(cluster.timeMs(), earliestMs))
                 .setRecordCount(given.getRecordCount())
                 .build());
+    }
+
+    /** Only an erasure's first row has its search. */
+    private boolean wasCompacted(TopicImage topic, Retraction given) {
+        Retraction first = given.hasSearch()
+                ? given
+                : cluster.rows(Retractions.TABLE)
+                        .getOrDefault(topic.topicId() + "/" + given.getId().replaceFirst("-\\d+$", ""), given);
+        return first.getSearch().getPartitionsList().stream().anyMatch(SearchedPartition::getWasCleaned);
     }
 
     private @Nullable String reinstate(Retraction given, @Nullable Retraction stored) {

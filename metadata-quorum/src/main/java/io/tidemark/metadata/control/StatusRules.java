@@ -4,13 +4,18 @@ package io.tidemark.metadata.control;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
+import com.google.protobuf.ByteString;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.TopicAncestors;
 import io.tidemark.wire.TopicStates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Validates topic statuses, and derives the epochs that go with a change of status. */
@@ -24,6 +29,13 @@ final class StatusRules {
     /** Writable is stored as the default value, so an ordinary topic has no status on disk. */
     static TopicState stored(TopicState state) {
         return state == TOPIC_STATE_WRITABLE ? TOPIC_STATE_UNSPECIFIED : state;
+    }
+
+    /** Records ancestors, from the level at which every voter does. */
+    static void addAncestors(ClusterDraft cluster, UUID topicId, List<ByteString> ids, TopicStatus.Builder status) {
+        if (cluster.before().featureLevel() >= FeatureLevel.TOPIC_ANCESTORS) {
+            status.addAllAncestorIds(TopicAncestors.missing(Uuids.toBytes(topicId), status, ids));
+        }
     }
 
     /** Why the status is invalid; null if it is valid. */

@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.TopicAncestors;
 import io.tidemark.wire.TopicStates;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -148,7 +149,10 @@ final class TopicAlterations {
         }
         if (alteration.getOriginsCount() > 0) {
             status.clearOrigins().addAllOrigins(alteration.getOriginsList());
+            StatusRules.addAncestors(cluster, topic.topicId(), TopicAncestors.of(topic.status()), status);
         }
+        StatusRules.addAncestors(
+                cluster, topic.topicId(), byLink ? alteration.getAncestorIdsList() : List.of(), status);
         boolean setsAwaiting = byLink && alteration.hasAwaitsRetractions();
         RetractionForks.setAwaiting(
                 cluster, setsAwaiting ? alteration.getAwaitsRetractions() : status.getAwaitsRetractions(), status);

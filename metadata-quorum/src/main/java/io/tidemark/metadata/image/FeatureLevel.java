@@ -155,6 +155,9 @@ public final class FeatureLevel {
     /** Retractions have bitmaps, apply to compacted topics, and are kept for backups after a prune or a purge. */
     public static final int SCATTERED_RETRACTIONS = 13;
 
+    /** A topic's status has its ancestors. */
+    public static final int TOPIC_ANCESTORS = 13;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 13;
 

@@ -17,6 +17,8 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.TopicAncestors;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +26,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reports to a link's source which erasures this cluster has carried out, also after it has taken over. Calls block. */
 record ErasureReporter(
@@ -68,10 +71,15 @@ record ErasureReporter(
                 .toList();
     }
 
-    /** A topic that a failback or resync has set aside copies no erasure, so it needs one of its own. */
+    /** A topic that a failback or resync has set aside, or that a restore has made here, copies no erasure, so it needs one of its own. */
     private static ErasedCopy report(ClusterImage image, TopicImage copy, MirrorLink link) {
         ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
-        for (TopicImage aside : Predecessors.setAside(image, copy.name()).toList()) {
+        Set<ByteString> lineage = lineage(copy);
+        Stream<TopicImage> related = image.topics().values().stream()
+                .filter(topic -> !topic.status().getOwner().equals(copy.status().getOwner())
+                        && !Collections.disjoint(lineage, lineage(topic)));
+        for (TopicImage aside : Stream.concat(Predecessors.setAside(image, copy.name()), related)
+                .toList()) {
             long untilMs = erasedUntilMs(image, aside, link);
             if (untilMs < report.getErasedUntilMs()) {
                 report.setErasedUntilMs(untilMs)
@@ -81,6 +89,10 @@ record ErasureReporter(
             }
         }
         return report.build();
+    }
+
+    private static Set<ByteString> lineage(TopicImage topic) {
+        return TopicAncestors.lineage(Uuids.toBytes(topic.topicId()), topic.status());
     }
 
     /** Lifts the rate limit of the copies for which an operator waits at the source. */

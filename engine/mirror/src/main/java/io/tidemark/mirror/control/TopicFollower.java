@@ -6,6 +6,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_CONFIG;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.TopicStateRequests;
 import io.tidemark.metadata.command.AddWithinShare;
@@ -13,6 +14,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.PartitionShares;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -39,6 +41,7 @@ import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.TopicAncestors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +117,7 @@ final class TopicFollower {
         addMissing(link, sync, retractions.retracted(listed), report);
         sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
         adoptForks(link, sync);
+        adoptAncestors(link, sync);
         List<TopicImage> followed =
                 sync.followed().stream().map(TopicSync.Pair::local).toList();
         List<MirrorProblem> differences = new ArrayList<>(retractions.follow(link, followed, listed));
@@ -172,6 +176,31 @@ final class TopicFollower {
         }
     }
 
+    /** An erasure in this cluster must find the copies of a topic that the source had restored under another name. */
+    private void adoptAncestors(MirrorLink link, TopicSync sync) {
+        List<TopicAlteration> changes = new ArrayList<>();
+        for (TopicSync.Pair pair : sync.followed()) {
+            ByteString topicId = Uuids.toBytes(pair.local().topicId());
+            List<ByteString> missing = TopicAncestors.missing(
+                    topicId, pair.local().status(), ancestorsOf(pair.source().topicId()));
+            if (!missing.isEmpty()) {
+                changes.add(TopicAlteration.newBuilder()
+                        .setTopicId(topicId)
+                        .addAllAncestorIds(missing)
+                        .build());
+            }
+        }
+        Tasks.chunks(changes, CHUNK)
+                .forEach(chunk -> target.submit(Links.change(link).addAllTopics(chunk)));
+    }
+
+    private List<ByteString> ancestorsOf(UUID sourceTopicId) {
+        return source instanceof InspectedSource inspected
+                        && target.image().featureLevel() >= FeatureLevel.TOPIC_ANCESTORS
+                ? TopicAncestors.of(inspected.history(sourceTopicId))
+                : List.of();
+    }
+
     private TopicStatus historyOf(UUID sourceTopicId) {
         return source instanceof InspectedSource inspected
                 ? ForkSync.storable(
@@ -224,6 +253,7 @@ final class TopicFollower {
                 new TopicStateRequests(target.broker().admin()).withDefaults(request.build(), UUID.randomUUID()),
                 TopicSync.statusOf(link, topic).toBuilder()
                         .mergeFrom(historyOf(topic.topicId()))
+                        .addAllAncestorIds(ancestorsOf(topic.topicId()))
                         .setAwaitsRetractions(hasRetractions)
                         .build(),
                 link.getVersion());

@@ -106,6 +106,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
         histories = topics.stream()
                 .filter(topic ->
                         topic.getStatus().getForksCount() + topic.getStatus().getGapsCount() > 0
+                                || topic.getStatus().getOriginsCount() > 0
                                 || topic.getStatus().getAwaitsRetractions())
                 .collect(Collectors.toMap(
                         TopicDescription::getTopicId, TopicDescription::getStatus, (same, last) -> last));

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.Header;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Records that a rename or a restore has left under another name. */
+@Tag("ci")
+class ErasedNamesTest {
+    private static final String YES = " --reason ticket --yes";
+    private static final String WAIT = "topic erasures --wait --timeout 40s";
+    private static final MarkerSearch SECRET = new MarkerSearch("v-secret");
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void write(Site site, String topic, String key, String value, Header... headers) {
+        try (Producer producer = Producer.create(site.cluster.clientConfig())) {
+            producer.send(new ProducerRecord(
+                            topic, OptionalInt.of(0), OptionalLong.empty(), bytes(key), bytes(value), List.of(headers)))
+                    .join();
+        }
+    }
+
+    private static void create(Site site, String... topics) {
+        List.of(topics).forEach(topic -> site.run(0, "topic create " + topic + " --partitions 1"));
+    }
+
+    /** Writes a record, and its dead letter. */
+    private static void reject(Site site, String topic, int offset, String key, String value) {
+        write(site, topic, key, value);
+        write(
+                site,
+                topic + ".share-dlq",
+                key,
+                value,
+                new Header("__dlq.errors.topic", bytes(topic)),
+                new Header("__dlq.errors.partition", bytes("0")),
+                new Header("__dlq.errors.offset", bytes(String.valueOf(offset))));
+    }
+
+    @Test
+    void lettersWithTheOldNameGoButNotThoseOfTheTopicThatHasItNow() {
+        String repo = " --repo " + directory;
+        try (Site site = new Site(null)) {
+            create(site, "jobs", "jobs.share-dlq");
+            reject(site, "jobs", 0, "ann", "v-secret");
+            reject(site, "jobs", 1, "bob", "v-secret");
+            site.run(0, "topic rename jobs tasks");
+            create(site, "jobs");
+            reject(site, "jobs", 0, "ann", "v-other-ann");
+            reject(site, "jobs", 1, "bob", "v-other-bob");
+            site.run(0, "backup run" + repo);
+
+            assertThat(site.run(0, "topic erase tasks --key ann" + YES + repo)).contains("1 dead letter");
+            assertThat(site.run(0, "topic erase tasks --partition 0 --offsets 1" + YES + repo))
+                    .contains("1 dead letter");
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+            assertThat(site.run(0, "consume jobs.share-dlq")).contains("v-other-ann", "v-other-bob");
+        }
+    }
+
+    @Test
+    void lettersWithANameThatNoTopicIsKnownToHaveHadNeedADecision() {
+        try (Site site = new Site(null)) {
+            create(site, "a", "b.share-dlq", "x", "y.share-dlq");
+            site.run(0, "topic rename a b");
+            site.run(0, "topic rename x y");
+            reject(site, "b", 0, "ann", "v-secret");
+            reject(site, "y", 0, "ann", "v-other");
+            site.run(0, "topic rename b c");
+            site.run(0, "topic rename y z");
+
+            assertThat(site.run(1, "topic erase c --key ann" + YES)).contains("b, y", "--former-name");
+            assertThat(site.read("c")).hasSize(1);
+            site.run(0, "topic erase c --key ann --former-name b --foreign-name y" + YES);
+
+            assertThat(site.read("b.share-dlq")).isEmpty();
+            assertThat(site.read("y.share-dlq")).hasSize(1);
+        }
+    }
+
+    @Test
+    void aRepetitionInARepositoryNeedsEveryTopicOfTheErasure() {
+        String repo = " --repo " + directory;
+        try (Site site = new Site(null)) {
+            create(site, "a", "b");
+            write(site, "a", "ann", "v-secret");
+            site.run(0, "backup run" + repo);
+            String repeat = Site.repeat(site.run(3, "topic erase a b --key ann" + YES));
+
+            assertThat(site.run(1, "topic erase a --key ann" + repeat + YES + repo))
+                    .contains("also has topic b");
+            site.run(0, "topic erase a b --key ann" + repeat + YES + repo);
+        }
+    }
+
+    /** Gives the site the topic t, and its restored copy. */
+    private void restore(Site site) {
+        create(site, "t");
+        write(site, "t", "ann", "v-secret");
+        write(site, "t", "bob", "v-kept");
+        site.run(0, "backup run --topic t --repo " + directory);
+        site.run(0, "backup restore --rename t=copy --release-hold --yes --repo " + directory);
+    }
+
+    @Test
+    @Tag("full")
+    void aStandbyThatHasTakenOverSearchesItsMirrorOfARestoredTopic() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            restore(site);
+            standby.run(0, "mirror create dr --topic t --topic copy --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("t")).hasSize(2).isEqualTo(standby.read("copy")));
+            standby.run(0, "mirror switchover dr --yes");
+
+            standby.run(0, "topic erase t --key ann" + YES);
+
+            assertThat(standby.read("copy")).hasSize(1);
+            Site.eventually(() -> assertThat(site.read("copy")).hasSize(1));
+            Site.eventually(() -> site.run(0, "mirror switchover dr --yes"));
+            site.run("topic erase t --key bob" + YES);
+            assertThat(site.read("copy")).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void anOldSourceIsPendingWhileARestoredTopicThereMayHaveTheRecords() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            restore(site);
+            standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("t")).hasSize(2));
+            standby.run(0, "mirror switchover dr --yes");
+            String repeat = Site.repeat(standby.run(0, "topic erase t --key ann" + YES));
+            Site.eventually(() -> assertThat(site.read("t")).hasSize(1));
+            site.run(0, "backup run --topic t --repo " + directory);
+            site.run(0, "backup prune --keep 30d --record --yes --repo " + directory);
+            site.run(3, "topic erase copy --key bob" + YES);
+            site.run(0, WAIT);
+
+            assertThat(standby.run(3, "topic erasures --wait --timeout 5s")).contains("its topic copy");
+            site.run(3, "topic erase copy --key ann" + repeat + YES);
+
+            standby.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+        }
+    }
+}
