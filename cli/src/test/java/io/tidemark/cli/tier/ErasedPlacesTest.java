@@ -279,11 +279,11 @@ class ErasedPlacesTest {
             write("again", "bob", "v-kept");
             Site.eventually(() -> standby.run(0, "mirror resync aside --topic again --yes"));
             Site.eventually(() -> assertThat(standby.read("again")).hasSize(2));
-            site.run(0, "topic erase again --key ann" + YES);
+            String repeat = Site.repeat(site.run(0, "topic erase again --key ann" + YES));
 
             Site.eventually(
                     () -> assertThat(site.run(3, "topic erasures again")).contains("again.diverged.1"));
-            standby.run("topic erase again.diverged.1 --key ann" + YES);
+            standby.run("topic erase again.diverged.1 --key ann" + repeat + YES);
 
             site.run(0, "topic erasures again --wait --timeout 1m");
             assertThat(new MarkerSearch("v-set-aside").filesUnder(standby.cluster.dataDirectory(1)))

@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.repair;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.format.Sha256;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.warning.Names;
+import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.RetractedSpans;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a repetition names its erasure by: the id, and a digest of the selection. Only the user has the digest, because a short key could be
@@ -60,6 +69,35 @@ record ErasureId(String id, String check) {
 
     boolean isUnchecked() {
         return check.equals(UNCHECKED);
+    }
+
+    /**
+     * The chosen topics must have the erasure, or be copies of one that has.
+     *
+     * @param needsAll for a repository, whose dead letters count as searched afterwards, whichever topics they are of
+     */
+    void requireTopics(
+            List<Retraction> rows, List<TopicDescription> all, List<TopicDescription> chosen, boolean needsAll) {
+        Set<ByteString> chosenIds =
+                chosen.stream().map(TopicDescription::getTopicId).collect(Collectors.toSet());
+        Set<String> names = Stream.concat(chosen.stream(), RelatedTopics.of(all, chosenIds).stream())
+                .map(topic -> ReservedNames.formerName(topic.getName()))
+                .collect(Collectors.toSet());
+        Set<String> live = all.stream().map(TopicDescription::getName).collect(Collectors.toSet());
+        Map<Boolean, List<Retraction>> byChosen = rows.stream()
+                .filter(row -> row.getErased() && RetractedSpans.idOf(row).equals(id))
+                .collect(Collectors.partitioningBy(row -> RelatedTopics.isFormer(row.getTopic(), names)));
+        List<String> omitted = byChosen.getOrDefault(false, List.of()).stream()
+                .filter(row -> !row.getId().contains(ErasurePlan.LETTERS))
+                .map(Retraction::getTopic)
+                .filter(live::contains)
+                .toList();
+        if (byChosen.getOrDefault(true, List.of()).isEmpty()) {
+            throw new RepairException("these topics have no erasure " + id + "; 'tidemark topic erasures' lists them");
+        } else if (needsAll && !omitted.isEmpty()) {
+            throw new RepairException("erasure " + id + " also has topic " + Names.brief(omitted)
+                    + ", so nothing was changed; name all its topics");
+        }
     }
 
     void requireSelection(Selection selection, Set<Integer> partitions) {

@@ -11,6 +11,7 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ErasureSearch;
+import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.SearchedPartition;
@@ -139,10 +140,12 @@ public final class ErasurePlan {
             target.retractions.validate(
                     RETRACT,
                     scope.topicIds().stream().map(topicId -> empty(topicId, id)).toList());
-        } else if (erasures().stream().map(RetractedSpans::idOf).noneMatch(erasureId::equals)) {
-            throw new RepairException(
-                    "these topics have no erasure " + erasureId + "; 'tidemark topic erasures' lists them");
         } else {
+            var all = target.retractions.list(ListRetractionsRequest.newBuilder()
+                    .setWithRetired(true)
+                    .setWithoutSpans(true)
+                    .build());
+            repeated.requireTopics(all.getRetractionsList(), topics, chosen(scope), repository != null);
             repeated.requireSelection(scope.selection(), partitionNumbers);
         }
     }

@@ -17,6 +17,7 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.TopicAncestors;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +72,7 @@ record ErasureReporter(
                 .toList();
     }
 
-    /** A topic that a failback or resync has set aside, or that a restore has made here, copies no erasure, so it needs one of its own. */
+    /** A topic that a failback or resync has set aside, or that a restore has made here, copies no erasure, so each must be repeated there. */
     private static ErasedCopy report(ClusterImage image, TopicImage copy, MirrorLink link) {
         ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
         Set<ByteString> lineage = lineage(copy);
@@ -80,15 +81,35 @@ record ErasureReporter(
                         && !Collections.disjoint(lineage, lineage(topic)));
         for (TopicImage aside : Stream.concat(Predecessors.setAside(image, copy.name()), related)
                 .toList()) {
-            long untilMs = erasedUntilMs(image, aside, link);
+            long untilMs = repeatedUntilMs(image, copy, aside, link);
             if (untilMs < report.getErasedUntilMs()) {
                 report.setErasedUntilMs(untilMs)
                         .setReason("its topic " + aside.name()
-                                + " may have the records; on that cluster, erase them in that topic"
-                                + " and run 'tidemark topic erasures', or purge it");
+                                + " may have the records; on that cluster, repeat each erasure in that topic"
+                                + " with --repeat and run 'tidemark topic erasures', or purge it");
             }
         }
         return report.build();
+    }
+
+    /** An erasure of other records does not count, although it confirms a later time. */
+    private static long repeatedUntilMs(ClusterImage image, TopicImage copy, TopicImage aside, MirrorLink link) {
+        long untilMs = erasedUntilMs(image, aside, link);
+        Set<String> done = withRetired(image, aside)
+                .filter(row -> row.getTimeMs() <= untilMs)
+                .map(RetractedSpans::idOf)
+                .collect(Collectors.toSet());
+        return withRetired(image, copy)
+                .filter(row -> !done.contains(RetractedSpans.idOf(row)))
+                .mapToLong(row -> row.getTimeMs() - 1)
+                .reduce(untilMs, Math::min);
+    }
+
+    private static Stream<Retraction> withRetired(ClusterImage image, TopicImage topic) {
+        return Stream.of(Retractions.TABLE, Retractions.RETIRED)
+                .flatMap(table ->
+                        image.rows(table).subMap(topic.topicId() + "/", topic.topicId() + "0").values().stream())
+                .filter(Retraction::getErased);
     }
 
     private static Set<ByteString> lineage(TopicImage topic) {
