@@ -38,6 +38,7 @@ import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
 import io.tidemark.wire.ShareStates;
 import io.tidemark.wire.StoredTimes;
+import io.tidemark.wire.TopicAncestors;
 import io.tidemark.wire.TopicStates;
 import io.tidemark.wire.VoterPaths;
 import java.util.Map;
@@ -138,6 +139,7 @@ class ArchitectureTest {
             RetractionParts.class,
             ErasedCopies.class,
             ArrivalStamp.class,
+            TopicAncestors.class,
             TopicStates.class);
 
     @ArchTest
