@@ -309,9 +309,13 @@ public final class OffsetRequests {
                     nowMs);
         }
 
-        /** Only the leader's replica gives this error, so it arrives on the shard. */
+        /** Only the leader's replica gives these errors, so they arrive on the shard. */
         @Override
         String causeOf(Rejection rejection) {
+            if (rejection.error() == ReplicaError.REQUEST_TIMED_OUT) {
+                return ": the leader has deleted the records, but they can return until every replica that may lead has"
+                        + " confirmed that; restore what 'tidemark cluster health' reports, and repeat the deletion";
+            }
             if (rejection.error() != ReplicaError.OFFSET_NOT_AVAILABLE || transactions == null) {
                 return "";
             }

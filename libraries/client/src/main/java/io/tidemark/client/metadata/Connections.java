@@ -169,19 +169,32 @@ public final class Connections implements AutoCloseable {
      */
     public <Q, R> R ask(NodeAddress node, MethodDescriptor<Q, R> method, Q request, long timeoutMs, Pause waiting)
             throws ExecutionException {
+        return start(node, method, request, timeoutMs).await(waiting);
+    }
+
+    /** A call that has been sent. */
+    public interface Attempt<R> {
+        /** Waits and fails like {@link #ask}. */
+        R await(Pause waiting) throws ExecutionException;
+    }
+
+    /** Like {@link #ask}, for a caller that asks several nodes at once. */
+    public <Q, R> Attempt<R> start(NodeAddress node, MethodDescriptor<Q, R> method, Q request, long timeoutMs) {
         ManagedChannel channel = channel(node, Lane.CONTROL);
         CompletableFuture<R> answer = UnaryCall.start(channel, method, request, timeoutMs);
-        try {
-            return answer.get();
-        } catch (InterruptedException e) {
-            answer.cancel(true);
-            throw waiting.interrupted();
-        } catch (ExecutionException e) {
-            if (CallFault.of(e).isConnectionFault()) {
-                drop(node, Lane.CONTROL, channel);
+        return waiting -> {
+            try {
+                return answer.get();
+            } catch (InterruptedException e) {
+                answer.cancel(true);
+                throw waiting.interrupted();
+            } catch (ExecutionException e) {
+                if (CallFault.of(e).isConnectionFault()) {
+                    drop(node, Lane.CONTROL, channel);
+                }
+                throw e;
             }
-            throw e;
-        }
+        };
     }
 
     /** Drops a failed connection, subject to the reconnect backoff. Calls in flight are allowed to finish. */

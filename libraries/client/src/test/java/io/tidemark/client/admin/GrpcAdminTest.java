@@ -14,6 +14,7 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.fake.FakeCluster;
+import io.tidemark.client.fake.FakeLog;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicListing;
@@ -21,7 +22,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,6 +162,25 @@ class GrpcAdminTest {
                 TidemarkException.class, () -> admin.deleteRecords(Map.of(new TopicPartition("orders", 0), 7L)));
 
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    @Test
+    void deletesTheRecordsOfEveryPartitionWhileOthersAreUnconfirmedOrOffline() {
+        admin.createTopic("orders", 6, 0, Map.of());
+        Map<TopicPartition, Long> wanted = new TreeMap<>();
+        IntStream.range(0, 6).forEach(number -> wanted.put(new TopicPartition("orders", number), 7L));
+        cluster.dropLeader(new TopicPartition("orders", 0));
+        cluster.failCommands(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT);
+
+        try (Admin hasty = Admin.create(cluster.config().with("default.api.timeout.ms", "2000"))) {
+            TidemarkException failure =
+                    catchThrowableOfType(TidemarkException.class, () -> hasty.deleteRecords(wanted));
+
+            assertThat(wanted.keySet().stream().skip(1))
+                    .allMatch(partition -> cluster.withLog(partition, FakeLog::logStartOffset) == 7);
+            assertThat(failure).hasMessageContainingAll("orders-0", "no leader", "4 of 6");
+            assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+        }
     }
 
     @Test
