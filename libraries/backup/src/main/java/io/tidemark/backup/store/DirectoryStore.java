@@ -13,6 +13,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DirectoryStore implements ObjectStore {
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+    private static final String UID = "unix:uid";
 
     // The JDK copies a heap buffer through a direct buffer of the same size, which each thread then keeps.
     private static final int TRANSFER_BYTES = 256 << 10;
@@ -209,20 +211,39 @@ public final class DirectoryStore implements ObjectStore {
             createDirectory(parent(directory), isShared);
             String permissions = !directory.startsWith(root) ? "rwxrwxrwx" : isShared ? "rwxrwx---" : "rwx------";
             Files.createDirectories(directory, PrivatePaths.atMost(directory, permissions));
+            handOver(directory);
             DurableFiles.forceDirectory(parent(directory));
         }
     }
 
-    private static void write(Path file, byte[] content, boolean isShared) throws IOException {
+    private void write(Path file, byte[] content, boolean isShared) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PrivatePaths.atMost(file, isShared ? "rw-rw----" : "rw-------"))) {
+            handOver(file);
             int done = 0;
             while (done < content.length) {
                 done += channel.write(ByteBuffer.wrap(content, done, Math.min(TRANSFER_BYTES, content.length - done)));
             }
             channel.force(true);
+        }
+    }
+
+    /** Gives what root creates to the store's first writer, so that one command under sudo does not lock a service out. */
+    private void handOver(Path created) throws IOException {
+        if (!created.getFileSystem().supportedFileAttributeViews().contains("unix")
+                || !Files.getAttribute(created, UID, LinkOption.NOFOLLOW_LINKS).equals(0)
+                || !Files.isDirectory(temporaries)) {
+            return;
+        }
+        Object owner = Files.getAttribute(temporaries, UID, LinkOption.NOFOLLOW_LINKS);
+        if (!owner.equals(0)) {
+            try {
+                Files.setAttribute(created, UID, owner, LinkOption.NOFOLLOW_LINKS);
+            } catch (FileSystemException refused) {
+                // Root may lack that right in a container or on a filer. The write itself is still valid.
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.tidemark.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.backup.store.StoreException.Kind;
 import java.io.IOException;
@@ -63,6 +64,25 @@ class DirectoryStoreTest {
         assertThat(permissions(root)).isEqualTo("rwxrwxrwx");
         assertThat(permissions(root.resolve("foreign"))).isEqualTo("rwxr-xr-x");
         assertThat(permissions(root.resolve("packs"))).isEqualTo("rwx------");
+    }
+
+    @Test
+    void whatRootWritesBelongsToTheUserWhoWroteFirst(@TempDir Path root) throws Exception {
+        assumeTrue(Files.getAttribute(root, "unix:uid").equals(0), "only root can write as another user");
+        ObjectStores.open(root.toString()).createIfAbsent("config", new byte[] {1});
+        try (var written = Files.walk(root)) {
+            for (Path path : written.toList()) {
+                Files.setAttribute(path, "unix:uid", 4711);
+            }
+        }
+
+        ObjectStores.open(root.toString()).createIfAbsent("packs/a/b", new byte[] {1});
+        ObjectStores.open(root.toString()).replace("config", new byte[] {2});
+
+        try (var written = Files.walk(root)) {
+            assertThat(written).allSatisfy(path -> assertThat(Files.getAttribute(path, "unix:uid"))
+                    .isEqualTo(4711));
+        }
     }
 
     @Test
