@@ -181,10 +181,12 @@ public final class ClusterInit implements Callable<Integer> {
 
     private void warnOfRemovals(ClusterPlan plan, ClusterPlan before) {
         for (Host host : before.hosts()) {
-            if (!plan.hosts().contains(host)) {
-                boolean hasSuccessor = plan.hosts().stream().anyMatch(each -> each.nodeId() == host.nodeId());
+            Optional<Host> successor = plan.hosts().stream()
+                    .filter(each -> each.nodeId() == host.nodeId())
+                    .findFirst();
+            if (successor.filter(each -> each.name().equals(host.name())).isEmpty()) {
                 terminal.warn("only the profile has changed: if " + host.name() + " was installed, "
-                        + (hasSuccessor
+                        + (successor.isPresent()
                                 ? ""
                                 : "remove node " + host.nodeId() + " as docs/operations/brokers.md describes, ")
                         + "stop its services and delete its keys in " + HostFiles.ETC);

@@ -118,6 +118,15 @@ class ClusterInitTest {
     }
 
     @Test
+    void aVoterThatOnlyChangesItsRackIsNotToBeDismantled() {
+        admin.init(THREE_HOSTS);
+
+        assertThat(admin.init("--remove-host two --add-host two=d").err())
+                .contains("install the new bundle")
+                .doesNotContain("delete its keys");
+    }
+
+    @Test
     void aVoterOfALargerClusterNeedsNoSuccessorButTheBackupNeedsAHost() throws IOException {
         admin.init("--host one=a,two=b,three=c,four=a --repo /mnt/b");
 
