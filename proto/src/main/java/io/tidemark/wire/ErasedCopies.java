@@ -22,6 +22,10 @@ public final class ErasedCopies {
     public static final String BROKER = "broker-";
     public static final String STANDBY = "standby-";
     public static final String BACKUP = "backup-";
+
+    /** Before an erasure's id: an operator vouches that this topic needs no search for it. */
+    public static final String VOUCHED = "erasure-";
+
     public static final int REASON_MAX_CHARS = 500;
 
     private ErasedCopies() {}
@@ -59,7 +63,7 @@ public final class ErasedCopies {
                         standbys,
                         status.getCopiesList().stream().map(ErasedCopy::getName))
                 .flatMap(names -> names)
-                .filter(name -> !name.startsWith(BROKER))
+                .filter(name -> !name.startsWith(BROKER) && !name.startsWith(VOUCHED))
                 .forEach(name -> all.put(name, named(status, name)));
         return List.copyOf(all.values());
     }

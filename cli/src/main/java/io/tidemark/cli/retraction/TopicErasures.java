@@ -42,7 +42,10 @@ public final class TopicErasures implements Callable<Integer> {
 
     private final Session session;
 
-    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Only those of this topic. Default: all.")
+    @Parameters(
+            paramLabel = "TOPIC",
+            arity = "0..1",
+            description = "Only those of this topic, with its copies and dead letters. Default: all.")
     private String topic = "";
 
     @Option(

@@ -113,6 +113,20 @@ class ErasedNamesTest {
         }
     }
 
+    @Test
+    void aDeletedDeadLetterTopicMustBePurgedOrUndeletedFirst() {
+        try (Site site = new Site(null)) {
+            create(site, "jobs", "jobs.share-dlq", "other", "other.share-dlq");
+            reject(site, "jobs", 0, "ann", "v-secret");
+            site.run(0, "topic delete jobs.share-dlq");
+            site.run(0, "topic delete other.share-dlq");
+
+            assertThat(site.run(1, "topic erase jobs --key ann" + YES)).contains("jobs.share-dlq", "undelete");
+            site.run(0, "topic undelete jobs.share-dlq");
+            assertThat(site.run(0, "topic erase jobs --key ann" + YES)).contains("1 dead letter");
+        }
+    }
+
     /** Gives the site the topic t, and its restored copy. */
     private void restore(Site site) {
         create(site, "t");
@@ -120,6 +134,78 @@ class ErasedNamesTest {
         write(site, "t", "bob", "v-kept");
         site.run(0, "backup run --topic t --repo " + directory);
         site.run(0, "backup restore --rename t=copy --release-hold --yes --repo " + directory);
+    }
+
+    @Test
+    void aCopyThatTheCommandOnlyNamesIsPendingUntilItIsRepeatedThere() {
+        String offset = " --partition 0 --offsets 0";
+        try (Site site = new Site(null)) {
+            restore(site);
+            String repeat = Site.repeat(site.run(3, "topic erase t" + offset + YES + " --repo " + directory));
+
+            assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
+            site.run(0, "topic delete t --purge");
+            assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
+            site.run(0, "topic erase copy" + offset + repeat + YES);
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+        }
+    }
+
+    @Test
+    void aDismissalOfACopyHoldsForOneErasure() {
+        String erase = "topic erase t --partition 0 --repo " + directory + YES + " --offsets ";
+        try (Site site = new Site(null)) {
+            restore(site);
+            site.run(3, erase + 0);
+
+            assertThat(site.run(0, WAIT + " --dismiss topic-copy --yes")).containsPattern("topic-copy +dismissed");
+            site.run(3, erase + 1);
+            assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
+        }
+    }
+
+    @Test
+    void aDeletedCopyWithAnotherNameIsPendingUntilItsPurge() {
+        try (Site site = new Site(null)) {
+            restore(site);
+            site.run(0, "topic delete copy");
+
+            assertThat(site.run(3, "topic erase t --key ann" + YES + " --repo " + directory))
+                    .contains("deleted topic copy");
+            assertThat(site.run(3, WAIT)).containsPattern("deleted-copy +pending");
+            site.run(0, "topic delete copy --purge");
+            site.run(0, WAIT);
+        }
+    }
+
+    @Test
+    void theListingOfATopicHasTheSameErasureInItsCopies() {
+        try (Site site = new Site(null)) {
+            restore(site);
+            site.run(0, "backup run --topic copy --repo " + directory.resolve("other"));
+            site.run(0, "topic erase t --key ann" + YES + " --repo " + directory);
+
+            assertThat(site.run(3, WAIT + " t")).containsPattern("copy +backup-\\w+ +pending");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStandbyIsPendingWhileItKeepsACopyThatTheSourceHasPurged() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            restore(site);
+            standby.run(0, "mirror create dr --topic t --topic copy --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("t")).hasSize(2).isEqualTo(standby.read("copy")));
+            site.run(0, "topic delete copy --purge");
+            site.run(0, "topic erase t --key ann" + YES + " --repo " + directory);
+
+            Site.eventually(() -> assertThat(site.run(3, "topic erasures")).contains("its topic copy"));
+            standby.run(0, "topic delete copy --purge");
+            site.run(0, WAIT);
+        }
     }
 
     @Test
@@ -156,7 +242,7 @@ class ErasedNamesTest {
             site.run(0, "backup run --topic t --repo " + directory);
             site.run(0, "backup prune --keep 30d --record --yes --repo " + directory);
             site.run(3, "topic erase copy --key bob" + YES);
-            site.run(0, WAIT);
+            assertThat(site.run(3, WAIT)).containsPattern("copy +topic-t +pending");
 
             assertThat(standby.run(3, "topic erasures --wait --timeout 5s")).contains("its topic copy");
             site.run(3, "topic erase copy --key ann" + repeat + YES);

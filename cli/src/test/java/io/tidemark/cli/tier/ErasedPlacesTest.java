@@ -157,7 +157,9 @@ class ErasedPlacesTest {
         site.run(0, "backup run --topic jobs" + repo);
         site.run(0, "backup restore --rename jobs=jobs3 --yes" + repo);
         assertThat(values("jobs3")).containsExactly("v-kept");
-        site.run(0, "topic erasures jobs3 --wait");
+        assertThat(site.run(3, "topic erasures jobs3 --wait"))
+                .containsPattern("jobs3 +replicas +clean")
+                .containsPattern("jobs +backup-\\w+ +pending");
         site.run(0, "backup prune --keep 30d --record --yes" + repo);
         site.run(0, "topic erasures jobs");
         site.run(0, "topic erasures jobs2 --wait");

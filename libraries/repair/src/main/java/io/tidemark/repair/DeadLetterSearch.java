@@ -7,6 +7,7 @@ import io.tidemark.record.RecordHeader;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicListing;
 import io.tidemark.warning.Names;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.SpanOffsets;
@@ -69,6 +70,19 @@ final class DeadLetterSearch {
         return Stream.concat(Stream.of(name), names.of(topicId).stream())
                 .map(ReservedNames::formerName)
                 .anyMatch(each -> groupTopics.contains(each) || names.mayHaveLetters(each, topicIds));
+    }
+
+    /** Throws if a deleted topic may have letters, since nothing can search it and no proof lists it. */
+    void requireSearchable(List<TopicListing> deleted) {
+        List<String> hidden = deleted.stream()
+                .filter(topic -> searches(topic.getTopicId(), topic.getName()))
+                .map(TopicListing::getName)
+                .toList();
+        if (!hidden.isEmpty()) {
+            throw new RepairException(
+                    "the deleted topic " + Names.brief(hidden) + " may have dead letters of the records,"
+                            + " so nothing was changed; run 'tidemark topic undelete' or 'tidemark topic delete --purge' on it first");
+        }
     }
 
     /** Throws if a letter that it has read may or may not be of an erased record. */

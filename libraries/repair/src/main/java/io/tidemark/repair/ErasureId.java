@@ -3,6 +3,7 @@ package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.format.Sha256;
+import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.warning.Names;
@@ -71,6 +72,13 @@ record ErasureId(String id, String check) {
         return check.equals(UNCHECKED);
     }
 
+    /** Its rows in all topics, without their spans. */
+    List<Retraction> rows(RetractionClient retractions) {
+        return ErasureProof.list(retractions).stream()
+                .filter(row -> RetractedSpans.idOf(row).equals(id))
+                .toList();
+    }
+
     /**
      * The chosen topics must have the erasure, or be copies of one that has.
      *
@@ -85,8 +93,9 @@ record ErasureId(String id, String check) {
                 .collect(Collectors.toSet());
         Set<String> live = all.stream().map(TopicDescription::getName).collect(Collectors.toSet());
         Map<Boolean, List<Retraction>> byChosen = rows.stream()
-                .filter(row -> row.getErased() && RetractedSpans.idOf(row).equals(id))
-                .collect(Collectors.partitioningBy(row -> RelatedTopics.isFormer(row.getTopic(), names)));
+                .collect(Collectors.partitioningBy(row -> RelatedTopics.isFormer(row.getTopic(), names)
+                        || RelatedTopics.of(all, row).stream()
+                                .anyMatch(copy -> chosenIds.contains(copy.getTopicId()))));
         List<String> omitted = byChosen.getOrDefault(false, List.of()).stream()
                 .filter(row -> !row.getId().contains(ErasurePlan.LETTERS))
                 .map(Retraction::getTopic)

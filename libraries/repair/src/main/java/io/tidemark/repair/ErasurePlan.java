@@ -11,12 +11,10 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ErasureSearch;
-import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
@@ -26,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +49,8 @@ public final class ErasurePlan {
     private final String erasureId;
 
     private final @Nullable ErasureId repeated;
+    /** The topics that have that erasure already. */
+    private final Set<ByteString> erasedIn;
 
     private final RepairTarget target;
     private final String reason;
@@ -106,22 +107,27 @@ public final class ErasurePlan {
                 named.partitions().size() == 1 && chosen(named).get(0).getPartitionsCount() > 1;
         this.partitionNumbers =
                 isOnePartition ? Set.of(named.partitions().get(0).partition()) : Set.of();
+        List<Retraction> earlier = repeated == null ? List.of() : repeated.rows(target.retractions);
+        this.erasedIn = earlier.stream().map(Retraction::getTopicId).collect(Collectors.toSet());
         this.scope = withRelated(named);
         // The search can take long, so a refusal of the topics or the user comes first.
-        requireAllowed();
+        requireAllowed(earlier);
         this.names = new TopicNames(topics, target.admin.listTopicLifetimes(0).getTopicsList(), formerNames);
         this.groupTopics = groupTopics();
         this.findings = search(scope);
         requireReverted();
         List<Retraction> found = rows(scope, findings, id);
         DeadLetterSearch letterSearch = letterSearch(found);
+        letterSearch.requireSearchable(target.admin.listDeletedTopics());
         this.backupRecords = repository == null ? 0 : Prune.countErased(repository, selector(List.of(), letterSearch));
         List<Retraction> foundLetters = deadLetters(letterSearch, id + LETTERS);
         letterSearch.requireKnownOrigins();
         // A row makes every copy confirm again, which the search of one more repository must not.
         boolean needsRows = !findings.counts.isEmpty()
                 || isUnchecked
-                || (repeated == null ? backupRecords > 0 || !findings.unseen.isEmpty() : repository == null);
+                || (repeated == null
+                        ? backupRecords > 0 || !findings.unseen.isEmpty()
+                        : repository == null || !erasedIn.containsAll(scope.topicIds()));
         boolean hasLetters = count(foundLetters) > 0;
         if (!needsRows && !hasLetters && erasures().isEmpty()) {
             throw scope.nothingMatches(findings);
@@ -135,17 +141,13 @@ public final class ErasurePlan {
         noteOtherCopies();
     }
 
-    private void requireAllowed() {
+    private void requireAllowed(List<Retraction> earlier) {
         if (repeated == null) {
             target.retractions.validate(
                     RETRACT,
                     scope.topicIds().stream().map(topicId -> empty(topicId, id)).toList());
         } else {
-            var all = target.retractions.list(ListRetractionsRequest.newBuilder()
-                    .setWithRetired(true)
-                    .setWithoutSpans(true)
-                    .build());
-            repeated.requireTopics(all.getRetractionsList(), topics, chosen(scope), repository != null);
+            repeated.requireTopics(earlier, topics, chosen(scope), repository != null);
             repeated.requireSelection(scope.selection(), partitionNumbers);
         }
     }
@@ -182,14 +184,13 @@ public final class ErasurePlan {
     private Scope withRelated(Scope named) {
         List<TransferPartition> partitions = new ArrayList<>(named.partitions());
         for (TopicDescription topic : RelatedTopics.of(topics, named.topicIds())) {
-            if (namesOffsets(named.selection())
-                    || TopicStates.isCopy(topic.getStatus().getState())) {
-                unsearched.add(
-                        "topic " + topic.getName() + " is a copy that may have the records; erase them there too");
-            } else {
+            if (!namesOffsets(named.selection())
+                    && !TopicStates.isCopy(topic.getStatus().getState())) {
                 LogScanner.partitionsOf(topic).stream()
                         .filter(each -> partitionNumbers.isEmpty() || partitionNumbers.contains(each.partition()))
                         .forEach(partitions::add);
+            } else if (!erasedIn.contains(topic.getTopicId())) {
+                unsearched.add("topic " + topic.getName() + " " + ErasureProof.unsearched(topic, erasureId));
             }
         }
         return new Scope(partitions, named.selection(), true);
@@ -336,13 +337,8 @@ public final class ErasurePlan {
     }
 
     private void noteOtherCopies() {
-        Set<String> present =
-                scope.partitions().stream().map(TransferPartition::topic).collect(Collectors.toSet());
-        for (TopicListing deleted : target.admin.listDeletedTopics()) {
-            if (RelatedTopics.isFormer(deleted.getName(), present)) {
-                unsearched.add("the deleted topic " + deleted.getName()
-                        + " may have the records until its purge; purge it, or undelete it and erase them there");
-            }
+        for (TopicDescription deleted : RelatedTopics.deleted(target.admin.listDeletedTopics(), chosen(scope))) {
+            unsearched.add("the deleted topic " + deleted.getName() + " " + ErasureProof.DELETED);
         }
         Set<ByteString> ids = scope.topicIds();
         if (repository == null
@@ -447,13 +443,17 @@ public final class ErasurePlan {
         ListedRecords found = letterSearch.run(target.scanner, partitions, searched::addUnseen);
         Scope wanted =
                 new Scope(partitions, Selection.ofAll(Set.of()).with(new Content(Set.of(), Map.of(), found)), true);
-        Set<ByteString> trimmed = topics.stream()
+        List<Retraction> matching = found.count() == 0 ? List.of() : rows(wanted, search(wanted), rowId);
+        Set<ByteString> affected = new HashSet<>(searched.unseen.keySet());
+        matching.forEach(row -> affected.add(row.getTopicId()));
+        // The proof requires the erasure in each of their copies.
+        RelatedTopics.of(topics, affected).forEach(copy -> affected.add(copy.getTopicId()));
+        Set<ByteString> marked = chosen(wanted).stream()
                 .filter(topic -> !TopicStates.isCopy(topic.getStatus().getState()))
                 .map(TopicDescription::getTopicId)
-                .filter(searched.unseen::containsKey)
+                .filter(affected::contains)
                 .collect(Collectors.toSet());
-        return withSearches(
-                found.count() == 0 ? List.of() : rows(wanted, search(wanted), rowId), trimmed, searched, rowId);
+        return withSearches(matching, marked, searched, rowId);
     }
 
     /** Tells the cluster which erasures a prune has carried out. */

@@ -9,28 +9,42 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
+import io.tidemark.wire.TopicStates;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The state of a cluster's erasures in every copy that it knows. */
 public final class ErasureProof {
+    static final String DELETED =
+            "may have the records until its purge; purge it, or undelete it and repeat the erasure";
+
+    private static final String TOPIC = "topic-";
+    private static final String DISMISSED = "dismissed";
     private static final String CLEAN = "clean";
     private static final String PENDING = "pending";
     private static final String PURGED = "purged-topic";
 
     private final Map<ByteString, BackupStatus> statuses;
-    private final Set<ByteString> live;
+    private final Map<ByteString, TopicDescription> live = new LinkedHashMap<>();
     private final List<TopicListing> deleted;
     private final List<BrokerDescription> brokers;
     private final List<Retraction> rows;
+    /** By the id of an erasure, the topics that have it. */
+    private final Map<String, Set<ByteString>> erasedIn;
+    /** By the id of a topic with erasures, its live and deleted copies in this cluster. */
+    private final Map<ByteString, List<TopicDescription>> related = new HashMap<>();
 
     /** One erasure in one topic. */
     public record Erasure(
@@ -58,7 +72,23 @@ public final class ErasureProof {
         admin.alterTopics(List.of());
         statuses = admin.describeBackups().getStatusesList().stream()
                 .collect(Collectors.toMap(BackupStatus::getTopicId, status -> status));
-        rows = retractions
+        rows = list(retractions);
+        erasedIn = rows.stream()
+                .collect(Collectors.groupingBy(
+                        RetractedSpans::idOf, Collectors.mapping(Retraction::getTopicId, Collectors.toSet())));
+        admin.listTopics().forEach(topic -> live.put(topic.getTopicId(), RelatedTopics.describe(topic)));
+        deleted = admin.listDeletedTopics();
+        brokers = admin.describeCluster().getBrokersList();
+        List<TopicDescription> all = List.copyOf(live.values());
+        // Only an erasure's first row has the origins of its topic.
+        rows.stream()
+                .sorted(Comparator.comparing(row -> !row.hasSearch()))
+                .forEach(row -> related.computeIfAbsent(row.getTopicId(), id -> relatedTo(all, row)));
+    }
+
+    /** Every erasure's rows, without their spans, oldest first. */
+    static List<Retraction> list(RetractionClient retractions) {
+        return retractions
                 .list(ListRetractionsRequest.newBuilder()
                         .setWithRetired(true)
                         .setWithoutSpans(true)
@@ -68,12 +98,38 @@ public final class ErasureProof {
                 .filter(Retraction::getErased)
                 .sorted(Comparator.comparingLong(Retraction::getTimeMs))
                 .toList();
-        live = admin.listTopics().stream().map(TopicListing::getTopicId).collect(Collectors.toSet());
-        deleted = admin.listDeletedTopics();
-        brokers = admin.describeCluster().getBrokersList();
     }
 
-    /** Oldest first; of one topic and its dead letters, unless the name is empty. */
+    private List<TopicDescription> relatedTo(List<TopicDescription> all, Retraction row) {
+        // The name of a topic that is gone may be that of a later one.
+        TopicDescription own = live.getOrDefault(
+                row.getTopicId(),
+                TopicDescription.newBuilder()
+                        .setTopicId(row.getTopicId())
+                        .setStatus(TopicStatus.newBuilder()
+                                .addAllAncestorIds(row.getSearch().getOriginIdsList()))
+                        .build());
+        return Stream.concat(RelatedTopics.of(all, row).stream(), RelatedTopics.deleted(deleted, List.of(own)).stream())
+                .toList();
+    }
+
+    /** The copies in this cluster that lack the row's erasure. */
+    private Stream<TopicDescription> lacking(Retraction row) {
+        Set<ByteString> done = erasedIn.getOrDefault(RetractedSpans.idOf(row), Set.of());
+        return related.getOrDefault(row.getTopicId(), List.of()).stream()
+                .filter(topic -> !done.contains(topic.getTopicId()));
+    }
+
+    /** What follows the name of a copy that an erasure has not searched. */
+    static String unsearched(TopicDescription copy, String erasureId) {
+        return "is a copy that may have the records; "
+                + (TopicStates.isCopy(copy.getStatus().getState())
+                        ? "it takes its erasures from its original, so erase them there, and then run"
+                        : "erase them in it with --repeat " + erasureId + ".CHECK, or if it has none, run")
+                + " 'tidemark topic erasures --dismiss " + TOPIC + copy.getName() + "'";
+    }
+
+    /** Oldest first; of one topic, its copies and its dead letters, unless the name is empty. */
     public List<Erasure> erasures(String topic) {
         Map<List<Object>, Retraction> joined = new LinkedHashMap<>();
         for (Retraction row : rows(topic)) {
@@ -95,15 +151,19 @@ public final class ErasureProof {
     }
 
     private List<Retraction> rows(String topic) {
-        Set<String> own = rows.stream()
-                .filter(row -> row.getTopic().equals(topic))
-                .map(RetractedSpans::idOf)
+        List<Retraction> own =
+                rows.stream().filter(row -> row.getTopic().equals(topic)).toList();
+        Set<String> ids = own.stream().map(RetractedSpans::idOf).collect(Collectors.toSet());
+        Set<ByteString> copies = own.stream()
+                .flatMap(row -> related.getOrDefault(row.getTopicId(), List.of()).stream())
+                .map(TopicDescription::getTopicId)
                 .collect(Collectors.toSet());
         return rows.stream()
                 .filter(row -> topic.isEmpty()
                         || row.getTopic().equals(topic)
-                        || (row.getId().contains(ErasurePlan.LETTERS) && own.contains(row.getPartOf())))
-                .filter(row -> row.getUnconfirmed() || live.contains(row.getTopicId()) || isDeleted(row))
+                        || (ids.contains(RetractedSpans.idOf(row))
+                                && (row.getId().contains(ErasurePlan.LETTERS) || copies.contains(row.getTopicId()))))
+                .filter(row -> !copies(row).isEmpty())
                 .toList();
     }
 
@@ -121,12 +181,24 @@ public final class ErasureProof {
         return rows(topic).stream()
                 .filter(row ->
                         copies(row).stream().anyMatch(copy -> copy.name.equals(name) && copy.state.equals(PENDING)))
-                .map(row -> BackupStatus.newBuilder()
-                        .setTopicId(row.getTopicId())
-                        .addCopies(ErasedCopy.newBuilder().setName(name).setDismissed(true))
-                        .build())
+                .map(row -> lacking(row)
+                        .filter(copy -> live.containsKey(copy.getTopicId()) && name.equals(TOPIC + copy.getName()))
+                        .map(copy -> dismissal(copy.getTopicId(), vouched(row)))
+                        .findAny()
+                        .orElse(dismissal(row.getTopicId(), name)))
                 .distinct()
                 .toList();
+    }
+
+    private static BackupStatus dismissal(ByteString topicId, String name) {
+        return BackupStatus.newBuilder()
+                .setTopicId(topicId)
+                .addCopies(ErasedCopy.newBuilder().setName(name).setDismissed(true))
+                .build();
+    }
+
+    private static String vouched(Retraction row) {
+        return ErasedCopies.VOUCHED + RetractedSpans.idOf(row);
     }
 
     /** The reports that lift the rate limit of the pending replicas and standbys. */
@@ -140,12 +212,30 @@ public final class ErasureProof {
     }
 
     private List<Copy> copies(Retraction row) {
+        return Stream.concat(reporting(row).stream(), lacking(row).map(topic -> otherTopic(row, topic)))
+                .toList();
+    }
+
+    private Copy otherTopic(Retraction row, TopicDescription topic) {
+        if (!live.containsKey(topic.getTopicId())) {
+            return new Copy("deleted-" + topic.getName(), PENDING, "it " + DELETED);
+        }
+        BackupStatus status = statuses.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
+        return ErasedCopies.named(status, vouched(row)).getDismissed()
+                ? new Copy(TOPIC + topic.getName(), DISMISSED, "")
+                : new Copy(TOPIC + topic.getName(), PENDING, "it " + unsearched(topic, RetractedSpans.idOf(row)));
+    }
+
+    /** The copies of the row's own topic; none if that was purged when it was clean. */
+    private List<Copy> reporting(Retraction row) {
         if (row.getUnconfirmed()) {
             return List.of(new Copy(
                     PURGED,
                     PENDING,
                     "the topic was purged before every copy had confirmed; prune its backups, delete it on standbys, and"
                             + " dismiss this"));
+        } else if (!live.containsKey(row.getTopicId()) && !isDeleted(row)) {
+            return List.of();
         }
         BackupStatus status = statuses.getOrDefault(row.getTopicId(), BackupStatus.getDefaultInstance());
         List<Copy> copies = new ArrayList<>();
@@ -156,18 +246,7 @@ public final class ErasureProof {
             } else if (copy.getName().equals(ErasedCopies.REPLICAS)) {
                 copies.addAll(ownCopies(row, status));
             } else if (!(isOnDisks && copy.getName().equals(ErasedCopies.TIER))) {
-                copies.add(new Copy(copy.getName(), copy.getDismissed() ? "dismissed" : PENDING, reason(copy)));
-            }
-        }
-        for (TopicListing topic : deleted) {
-            // Every erasure came after the deletion of a topic that had the same name.
-            if (!topic.getTopicId().equals(row.getTopicId())
-                    && live.contains(row.getTopicId())
-                    && RelatedTopics.isFormer(topic.getName(), Set.of(row.getTopic()))) {
-                copies.add(new Copy(
-                        "deleted-" + topic.getName(),
-                        PENDING,
-                        "this deleted topic may have the records until its purge"));
+                copies.add(new Copy(copy.getName(), copy.getDismissed() ? DISMISSED : PENDING, reason(copy)));
             }
         }
         return copies;

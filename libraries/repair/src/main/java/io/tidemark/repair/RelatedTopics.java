@@ -2,7 +2,10 @@
 package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.TopicAncestors;
 import java.util.ArrayList;
@@ -18,7 +21,19 @@ final class RelatedTopics {
 
     /** Those that share an origin with a chosen topic, at any distance, and those that a chosen topic has replaced. */
     static List<TopicDescription> of(List<TopicDescription> all, Set<ByteString> chosen) {
-        Set<ByteString> ids = new HashSet<>(chosen);
+        return of(all, chosen, chosen);
+    }
+
+    /** The same for the topic of an erasure's row, which may be gone. */
+    static List<TopicDescription> of(List<TopicDescription> all, Retraction row) {
+        Set<ByteString> ids = new HashSet<>(row.getSearch().getOriginIdsList());
+        ids.add(row.getTopicId());
+        return of(all, Set.of(row.getTopicId()), ids);
+    }
+
+    private static List<TopicDescription> of(
+            List<TopicDescription> all, Set<ByteString> chosen, Set<ByteString> known) {
+        Set<ByteString> ids = new HashSet<>(known);
         Set<String> names = all.stream()
                 .filter(topic -> chosen.contains(topic.getTopicId()))
                 .map(TopicDescription::getName)
@@ -36,6 +51,28 @@ final class RelatedTopics {
         }
         found.removeIf(topic -> chosen.contains(topic.getTopicId()));
         return found;
+    }
+
+    /** The deleted topics that share an origin with one of the given ones, or had its name. */
+    static List<TopicDescription> deleted(List<TopicListing> deleted, List<TopicDescription> of) {
+        Set<ByteString> ids =
+                of.stream().flatMap(topic -> lineage(topic).stream()).collect(Collectors.toSet());
+        Set<String> names = of.stream().map(TopicDescription::getName).collect(Collectors.toSet());
+        return deleted.stream()
+                .map(RelatedTopics::describe)
+                .filter(topic -> !Collections.disjoint(ids, lineage(topic)) || isFormer(topic.getName(), names))
+                .toList();
+    }
+
+    /** Without partitions. */
+    static TopicDescription describe(TopicListing topic) {
+        return TopicDescription.newBuilder()
+                .setName(topic.getName())
+                .setTopicId(topic.getTopicId())
+                .setStatus(TopicStatus.newBuilder()
+                        .setState(topic.getState())
+                        .addAllAncestorIds(topic.getAncestorIdsList()))
+                .build();
     }
 
     /** Whether the name is one of these, or that of a copy which one of them has replaced. */

@@ -36,8 +36,9 @@ record ErasureReporter(
         ClusterImage image = target.image();
         List<TopicImage> erased = withErasures(image, copies);
         Map<UUID, ErasedCopy> reports = new TreeMap<>();
+        Set<UUID> followed = copies.stream().map(TopicImage::topicId).collect(Collectors.toSet());
         for (TopicImage copy : erased) {
-            ErasedCopy report = report(image, copy, link);
+            ErasedCopy report = report(image, copy, link, followed);
             if (report.getErasedUntilMs() > 0 || !report.getReason().isEmpty()) {
                 reports.put(Uuids.of(RetractionSync.sourceId(copy)), report);
             }
@@ -72,13 +73,12 @@ record ErasureReporter(
                 .toList();
     }
 
-    /** A topic that a failback or resync has set aside, or that a restore has made here, copies no erasure, so each must be repeated there. */
-    private static ErasedCopy report(ClusterImage image, TopicImage copy, MirrorLink link) {
+    /** A related topic that the link does not follow copies no erasure, so each must be repeated there. */
+    private static ErasedCopy report(ClusterImage image, TopicImage copy, MirrorLink link, Set<UUID> followed) {
         ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
         Set<ByteString> lineage = lineage(copy);
         Stream<TopicImage> related = image.topics().values().stream()
-                .filter(topic -> !topic.status().getOwner().equals(copy.status().getOwner())
-                        && !Collections.disjoint(lineage, lineage(topic)));
+                .filter(topic -> !followed.contains(topic.topicId()) && !Collections.disjoint(lineage, lineage(topic)));
         for (TopicImage aside : Stream.concat(Predecessors.setAside(image, copy.name()), related)
                 .toList()) {
             long untilMs = repeatedUntilMs(image, copy, aside, link);

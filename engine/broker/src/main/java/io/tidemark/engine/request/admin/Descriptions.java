@@ -29,6 +29,7 @@ import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicMove;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.TopicAncestors;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,7 @@ final class Descriptions {
                 .setState(topic.status().getState())
                 .setPurgeAtMs(topic.isDeleted() ? topic.purgeAtMs() : 0)
                 .setDiscarded(ReservedNames.isDiscarded(topic.name(), Uuids.toBytes(topic.topicId()), topic.status()))
+                .addAllAncestorIds(TopicAncestors.of(topic.status()))
                 .build();
     }
 

@@ -74,7 +74,7 @@ public final class RetractionRequests {
                 break;
             }
             Retraction.Builder listed = row.toBuilder().setTopic(name);
-            Retraction shown = (request.getWithoutSpans() ? listed.clearSpans().clearSearch() : listed).build();
+            Retraction shown = (request.getWithoutSpans() ? withoutSpans(listed) : listed).build();
             response.addRetractions(shown);
             bytes += shown.getSerializedSize();
         }
@@ -82,6 +82,14 @@ public final class RetractionRequests {
                 .setSupported(true)
                 .setFormat(Retractions.format(image))
                 .build();
+    }
+
+    /** The origins stay, by which the proof of an erasure finds the copies of a purged topic. */
+    private static Retraction.Builder withoutSpans(Retraction.Builder row) {
+        if (row.hasSearch()) {
+            row.getSearchBuilder().clearPartitions();
+        }
+        return row.clearSpans();
     }
 
     /** From the requested page on. */
