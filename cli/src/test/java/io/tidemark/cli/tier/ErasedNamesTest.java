@@ -245,7 +245,7 @@ class ErasedNamesTest {
             assertThat(site.run(3, WAIT)).containsPattern("copy +topic-t +pending");
 
             assertThat(standby.run(3, "topic erasures --wait --timeout 5s")).contains("its topic copy");
-            site.run(3, "topic erase copy --key ann" + repeat + YES);
+            site.run(0, "topic erase copy --key ann" + repeat + YES);
 
             standby.run(0, WAIT);
             assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();

@@ -92,7 +92,7 @@ final class Site implements AutoCloseable {
 
     /** The option that repeats the erasure whose command has printed this. */
     static String repeat(String output) {
-        return output.replaceFirst("(?s).*( --repeat \\w+\\.\\w+).*", "$1");
+        return output.replaceFirst("(?s).*( --repeat \\w+\\.[0-9a-f]+).*", "$1");
     }
 
     static ProducerRecord record(String topic, int partition, String label) {
