@@ -4,8 +4,10 @@ package io.tidemark.cli.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Header;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.v1.BackupStatus;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -225,6 +227,59 @@ class ErasedNamesTest {
             Site.eventually(() -> site.run(0, "mirror switchover dr --yes"));
             site.run("topic erase t --key bob" + YES);
             assertThat(site.read("copy")).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theOldSourceOfAFailoverIsPendingUntilItMirrorsThisCluster() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            create(site, "t");
+            write(site, "t", "ann", "v-secret");
+            standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("t")).hasSize(1));
+            standby.run("mirror failover dr --yes");
+            standby.run(0, "topic erase t --key ann" + YES);
+
+            assertThat(standby.run(3, WAIT)).containsPattern("source-dr +pending");
+            Site.eventually(() -> standby.run(0, "mirror failback dr --yes"));
+            Site.eventually(() -> {
+                site.run("topic delete t.diverged.1 --purge --if-exists");
+                standby.run(0, "topic erasures");
+            });
+            Site.eventually(() ->
+                    assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aTopicThatAFailbackHasSetAsideSaysHowItsFormerStandbyIsCleared() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            create(site, "t");
+            write(site, "t", "ann", "v-secret");
+            standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(standby.read("t")).hasSize(1));
+            Site.eventually(() -> {
+                try (Admin admin = Admin.create(site.cluster.clientConfig())) {
+                    assertThat(admin.describeBackups().getStatusesList()).anyMatch(BackupStatus::hasMirror);
+                }
+            });
+            standby.run(0, "mirror pause dr");
+            write(site, "t", "ann", "v-secret");
+            standby.run("mirror failover dr --yes");
+            Site.eventually(() -> standby.run(0, "mirror failback dr --yes"));
+            String repeat = Site.repeat(standby.run(0, "topic erase t --key ann" + YES));
+            Site.eventually(() -> assertThat(site.run("topic erase t.diverged.1 --key ann" + repeat + YES)
+                            .out())
+                    .contains("Erased"));
+
+            String listing = site.run(3, WAIT);
+            assertThat(listing).contains("was set aside");
+            standby.run(0, WAIT);
+            site.run(0, WAIT + " --yes --dismiss " + listing.replaceFirst("(?s).*(standby-\\S+).*", "$1"));
         }
     }
 

@@ -8,11 +8,15 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ListRetractionsRequest;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.TopicStates;
 import java.util.ArrayList;
@@ -30,6 +34,10 @@ public final class ErasureProof {
     static final String DELETED =
             "may have the records until its purge; purge it, or undelete it and repeat the erasure";
 
+    private static final String SET_ASIDE =
+            "this topic was set aside, so that cluster no longer copies it; dismiss it once"
+                    + " 'tidemark topic erasures' lists this erasure as clean there";
+    private static final String SOURCE = "source-";
     private static final String TOPIC = "topic-";
     private static final String DISMISSED = "dismissed";
     private static final String CLEAN = "clean";
@@ -41,6 +49,7 @@ public final class ErasureProof {
     private final List<TopicListing> deleted;
     private final List<BrokerDescription> brokers;
     private final List<Retraction> rows;
+    private final List<MirrorDescription> links;
     /** By the id of an erasure, the topics that have it. */
     private final Map<String, Set<ByteString>> erasedIn;
     /** By the id of a topic with erasures, its live and deleted copies in this cluster. */
@@ -62,6 +71,7 @@ public final class ErasureProof {
         /** Whether it is pending, and removes the bytes by itself. */
         public boolean isAdvancing() {
             return state.equals(PENDING)
+                    && !reason.equals(SET_ASIDE)
                     && (name.equals(ErasedCopies.REPLICAS) || name.startsWith(ErasedCopies.STANDBY));
         }
     }
@@ -73,6 +83,7 @@ public final class ErasureProof {
         statuses = admin.describeBackups().getStatusesList().stream()
                 .collect(Collectors.toMap(BackupStatus::getTopicId, status -> status));
         rows = list(retractions);
+        links = rows.isEmpty() ? List.of() : admin.mirrors().list();
         erasedIn = rows.stream()
                 .collect(Collectors.groupingBy(
                         RetractedSpans::idOf, Collectors.mapping(Retraction::getTopicId, Collectors.toSet())));
@@ -246,18 +257,40 @@ public final class ErasureProof {
             } else if (copy.getName().equals(ErasedCopies.REPLICAS)) {
                 copies.addAll(ownCopies(row, status));
             } else if (!(isOnDisks && copy.getName().equals(ErasedCopies.TIER))) {
-                copies.add(new Copy(copy.getName(), copy.getDismissed() ? DISMISSED : PENDING, reason(copy)));
+                copies.add(new Copy(copy.getName(), copy.getDismissed() ? DISMISSED : PENDING, reason(row, copy)));
             }
         }
+        links.stream()
+                .filter(each -> each.getTopicsList().contains(row.getTopic()))
+                .map(MirrorDescription::getLink)
+                .filter(link -> isUnreportedSource(link, status))
+                .forEach(link -> copies.add(new Copy(
+                        SOURCE + link.getSpec().getName(),
+                        PENDING,
+                        "the old source may have the records, and does not mirror this cluster yet; run 'tidemark mirror"
+                                + " failback', or dismiss it if it is gone or you have erased them there")));
         return copies;
     }
 
-    private static String reason(ErasedCopy copy) {
-        return !copy.getReason().isEmpty()
-                ? copy.getReason()
-                : copy.getName().startsWith(ErasedCopies.BACKUP)
-                        ? "it needs a backup, and then 'tidemark backup prune --record'"
-                        : "run 'tidemark mirror describe' and 'tidemark topic erasures' on that cluster";
+    /** Whether this cluster has taken over from a source that is neither dismissed nor one of its standbys. */
+    private static boolean isUnreportedSource(MirrorLink link, BackupStatus status) {
+        return link.getPhase() != MirrorPhase.MIRROR_PHASE_MIRRORING
+                && link.getPhase() != MirrorPhase.MIRROR_PHASE_DRAINING
+                && ErasedCopies.of(status).stream()
+                        .map(ErasedCopy::getName)
+                        .noneMatch(name -> name.equals(SOURCE + link.getSpec().getName())
+                                || name.startsWith(ErasedCopies.STANDBY + link.getSourceClusterId() + "/"));
+    }
+
+    private static String reason(Retraction row, ErasedCopy copy) {
+        if (!copy.getReason().isEmpty()) {
+            return copy.getReason();
+        } else if (copy.getName().startsWith(ErasedCopies.BACKUP)) {
+            return "it needs a backup, and then 'tidemark backup prune --record'";
+        }
+        return ReservedNames.formerName(row.getTopic()).equals(row.getTopic())
+                ? "run 'tidemark mirror describe' and 'tidemark topic erasures' on that cluster"
+                : SET_ASIDE;
     }
 
     private List<Copy> ownCopies(Retraction row, BackupStatus status) {
