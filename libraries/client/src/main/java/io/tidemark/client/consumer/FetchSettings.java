@@ -16,6 +16,8 @@ record FetchSettings(
         OffsetReset reset,
         String rack,
         Isolation isolation) {
+    private static final int FIRST_MAX_BYTES = 256 << 10;
+
     static FetchSettings of(ClientConfig config) {
         return new FetchSettings(
                 config.get(ClientKeys.FETCH_MIN_BYTES),
@@ -26,6 +28,13 @@ record FetchSettings(
                 config.get(ClientKeys.AUTO_OFFSET_RESET),
                 config.get(ClientKeys.CLIENT_RACK),
                 isolationOf(config));
+    }
+
+    /** For the first fetch from a broker. No record is returned before the whole response has arrived, so it is short. */
+    FetchSettings first() {
+        int shortBytes = Math.min(maxBytes, Math.max(minBytes, FIRST_MAX_BYTES));
+        return new FetchSettings(
+                minBytes, maxWaitMs, shortBytes, partitionMaxBytes, requestTimeoutMs, reset, rack, isolation);
     }
 
     static Isolation isolationOf(ClientConfig config) {

@@ -148,9 +148,11 @@ final class Fetcher {
 
     private void send(FetchPlan plan, long nowMs) {
         FetchLink link = link(plan);
-        plan.rotate(sentCounts.merge(plan.target(), 1, Integer::sum) - 1);
+        int turn = sentCounts.merge(plan.target(), 1, Integer::sum) - 1;
+        plan.rotate(turn);
         int waitMs = plan.waitMs(settings);
-        CompletableFuture<FetchResponse> answer = link.fetch(plan.request(settings), nowMs);
+        CompletableFuture<FetchResponse> answer =
+                link.fetch(plan.request(turn == 0 ? settings.first() : settings), nowMs);
         OpenFetch fetch = new OpenFetch(plan, link, answer, nowMs + waitMs);
         open.put(plan.target(), fetch);
         plan.onSent();
