@@ -207,10 +207,8 @@ class LauncherTest {
 
         assertThat(ended.exitCode()).as(ended.output()).isZero();
         try (Stream<Path> archives = Files.walk(launcher.resolveSibling("cds"))) {
-            assertThat(archives.toList())
-                    .hasSize(2)
-                    .allSatisfy(each -> assertThat(Files.getPosixFilePermissions(each))
-                            .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x")));
+            assertThat(archives.toList()).hasSize(2).allSatisfy(each -> assertThat(Files.getPosixFilePermissions(each))
+                    .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x")));
         }
     }
 
