@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.tidemark</groupId>
   <artifactId>tidemark</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Tidemark</name>
   <description>A replicated log storage engine for the JVM: Kafka's replication with gRPC as its contract.</description>

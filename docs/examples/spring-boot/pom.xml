@@ -9,7 +9,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <spring-boot.version>4.2.0</spring-boot.version>
-    <tidemark.version>0.5.0</tidemark.version>
+    <tidemark.version>0.6.0</tidemark.version>
   </properties>
 
   <dependencyManagement>

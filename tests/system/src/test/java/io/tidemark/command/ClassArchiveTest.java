@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClassArchiveTest {
     private static final List<String> START =
             List.of("cluster", "start", "--nodes", "1", "--base-port", "0", "--dir", "c");
-    private static final String CLI_JAR = "lib/tidemark-cli-0.5.0.jar";
+    private static final String CLI_JAR = "lib/tidemark-cli-0.6.0.jar";
 
     private final Path directory;
     private final Path home;
