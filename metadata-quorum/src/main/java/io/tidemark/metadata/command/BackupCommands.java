@@ -66,36 +66,9 @@ public final class BackupCommands {
             @Nullable Drill prune,
             @Nullable ErasedCopy erased,
             long nextReportWithinMs) {
-        /** Not from a continuous backup. */
-        public Result(
-                UUID topicId,
-                long restorableUntilMs,
-                @Nullable Drill drill,
-                @Nullable Copy copy,
-                @Nullable Drill leaderLoss,
-                @Nullable Drill failover,
-                @Nullable UUID locationId,
-                @Nullable Drill prune,
-                @Nullable ErasedCopy erased) {
-            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, prune, erased, 0);
-        }
-
-        /** Without a report on erasures. */
-        public Result(
-                UUID topicId,
-                long restorableUntilMs,
-                @Nullable Drill drill,
-                @Nullable Copy copy,
-                @Nullable Drill leaderLoss,
-                @Nullable Drill failover,
-                @Nullable UUID locationId,
-                @Nullable Drill prune) {
-            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, prune, null);
-        }
-
         /** A report on erasures alone. */
         public static Result of(UUID topicId, ErasedCopy erased) {
-            return new Result(topicId, 0, null, null, null, null, null, null, erased);
+            return new Result(topicId, 0, null, null, null, null, null, null, erased, 0);
         }
 
         /** A row with only the reported fields. */

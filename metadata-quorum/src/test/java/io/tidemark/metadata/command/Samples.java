@@ -128,7 +128,16 @@ final class Samples {
         commands.put(
                 "record-backups",
                 new BackupCommands.RecordBackups(List.of(new BackupCommands.Result(
-                        key.topicId(), 1_000, new BackupCommands.Drill(true, 20), null, null, null, null, null))));
+                        key.topicId(),
+                        1_000,
+                        new BackupCommands.Drill(true, 20),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        0))));
         commands.put(
                 "change-drill",
                 new DrillCommands.ChangeDrill(DrillAction.DRILL_ACTION_PREPARE, key.topicId(), 2, 5_000, ""));

@@ -40,7 +40,7 @@ class BackupRecordingTest {
 
     private Decision record(UUID id, long untilMs, @Nullable Drill drill) {
         return apply(new BackupCommands.RecordBackups(
-                List.of(new Result(id, untilMs, drill, null, null, null, null, null))));
+                List.of(new Result(id, untilMs, drill, null, null, null, null, null, null, 0))));
     }
 
     private BackupStatus row() {
@@ -117,13 +117,13 @@ class BackupRecordingTest {
 
     private void recordFrom(int location, long untilMs) {
         apply(new BackupCommands.RecordBackups(
-                List.of(new Result(topicId, untilMs, null, null, null, null, new UUID(7, location), null))));
+                List.of(new Result(topicId, untilMs, null, null, null, null, new UUID(7, location), null, null, 0))));
     }
 
     @Test
     void onlyAContinuousBackupMovesItsDeadline() throws MetadataFormatException {
         BackupStatus report = BackupStatus.newBuilder()
-                .setTopicId(new Result(topicId, 0, null, null, null, null, null, null)
+                .setTopicId(new Result(topicId, 0, null, null, null, null, null, null, null, 0)
                         .toRow()
                         .getTopicId())
                 .setRestorableUntilMs(100)
@@ -151,7 +151,8 @@ class BackupRecordingTest {
     @Test
     void aTargetThatCannotHideRecordsIsRememberedUntilItCan() {
         BackupCommands.Copy old = new BackupCommands.Copy("west", "dr", 10, false);
-        apply(new BackupCommands.RecordBackups(List.of(new Result(topicId, 0, null, old, null, null, null, null))));
+        apply(new BackupCommands.RecordBackups(
+                List.of(new Result(topicId, 0, null, old, null, null, null, null, null, 0))));
         recordCopy("north", 1);
         assertThat(row().getShowingMirror().getClusterId()).isEqualTo("west");
 
@@ -162,7 +163,16 @@ class BackupRecordingTest {
     @Test
     void anOversizedReceiptIsRefused() {
         Result result = new Result(
-                topicId, 0, null, new BackupCommands.Copy("x".repeat(256), "dr", 0, true), null, null, null, null);
+                topicId,
+                0,
+                null,
+                new BackupCommands.Copy("x".repeat(256), "dr", 0, true),
+                null,
+                null,
+                null,
+                null,
+                null,
+                0);
         assertThatThrownBy(() -> BackupCommands.read(RecordBackupsRequest.newBuilder()
                         .addStatuses(result.toRow())
                         .build()))
@@ -171,7 +181,16 @@ class BackupRecordingTest {
 
     private void recordCopy(String clusterId, long ageMs) {
         apply(new BackupCommands.RecordBackups(List.of(new Result(
-                topicId, 0, null, new BackupCommands.Copy(clusterId, "dr", ageMs, true), null, null, null, null))));
+                topicId,
+                0,
+                null,
+                new BackupCommands.Copy(clusterId, "dr", ageMs, true),
+                null,
+                null,
+                null,
+                null,
+                null,
+                0))));
     }
 
     @Test

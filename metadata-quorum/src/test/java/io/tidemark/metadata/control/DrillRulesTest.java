@@ -151,8 +151,8 @@ class DrillRulesTest {
             var drill = new BackupCommands.Drill(timeMs == 1, 9);
             applyAt(
                     timeMs,
-                    new BackupCommands.RecordBackups(
-                            List.of(new BackupCommands.Result(topic, 0, drill, null, drill, drill, null, null))));
+                    new BackupCommands.RecordBackups(List.of(
+                            new BackupCommands.Result(topic, 0, drill, null, drill, drill, null, null, null, 0))));
         }
         BackupStatus row =
                 Objects.requireNonNull(cluster.image.rows(BackupCommands.TABLE).get(topic));

@@ -92,9 +92,9 @@ class ClusterSamplesTest {
     void theLimitHidesNeitherTheOldestBackupNorAFailedDrill() throws IOException {
         var users = new TopicImage(new UUID(2, 2), "users", List.of(inSync(1)), new TreeMap<>());
         var oldest = new BackupCommands.Result(
-                Fixtures.TOPIC, 1_000, new BackupCommands.Drill(true, 1), null, null, null, null, null);
+                Fixtures.TOPIC, 1_000, new BackupCommands.Drill(true, 1), null, null, null, null, null, null, 0);
         var failed = new BackupCommands.Result(
-                users.topicId(), 2_000, new BackupCommands.Drill(false, 1), null, null, null, null, null);
+                users.topicId(), 2_000, new BackupCommands.Drill(false, 1), null, null, null, null, null, null, 0);
         TableChanges rows =
                 TableChanges.NONE.put(BackupCommands.TABLE, oldest.toRow()).put(BackupCommands.TABLE, failed.toRow());
         ClusterImage base = image(inSync(1));
