@@ -12,6 +12,7 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.store.MemoryStore;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,25 @@ class UnreadRecordsTest {
         assertThat(plan(".*", lostMs).omissions()).singleElement().asString().contains("no record", "older disks");
         assertThat(List.of(copiedMs, startedMs, run.lastRestorableMs()))
                 .allSatisfy(timeMs -> assertThat(plan(".*", timeMs).omissions()).isEmpty());
+    }
+
+    @Test
+    void theTimeThatIsSuggestedForAStopRestoresExactly() {
+        b.fill(5);
+        source.beginTerm(source.nowMs(), false);
+        long stoppedMs = source.nowMs() - 1;
+        b.trim(15);
+        backUp(".*");
+
+        String advice = plan(".*", stoppedMs).omissions().stream()
+                .filter(text -> text.contains("no record"))
+                .findFirst()
+                .orElseThrow();
+        String time = advice.replaceAll(".*--to-time (\\S+)\\.", "$1");
+        RestorePlan suggested = plan(".*", Instant.parse(time).toEpochMilli());
+
+        assertThat(suggested.problems()).isEmpty();
+        assertThat(suggested.omissions()).isEmpty();
     }
 
     @Test

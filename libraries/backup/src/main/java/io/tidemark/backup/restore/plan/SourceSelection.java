@@ -56,18 +56,24 @@ final class SourceSelection {
 
     /** The last time at which the selected topics and the group offsets are all restorable. */
     long latestPointMs() {
-        List<TopicHistory> wanted = new ArrayList<>(candidates());
-        if (options.topics().isEmpty()) {
-            wanted.removeIf(topic -> !topic.selected());
-        }
-        long lastSeenMs = wanted.stream()
+        long lastSeenMs = wanted().stream()
                 .mapToLong(topic -> topic.latest().deleted() ? topic.latest().seenMs() - 1 : catalog.listedMs())
                 .max()
                 .orElse(0);
-        if (options.has(Flag.ALLOW_GAPS)) {
-            return lastSeenMs;
-        }
-        List<Window> records = windows(wanted, options::selects);
+        return options.has(Flag.ALLOW_GAPS)
+                ? lastSeenMs
+                : lastPointOutside(List.of()).orElse(lastSeenMs);
+    }
+
+    private List<TopicHistory> wanted() {
+        return candidates().stream()
+                .filter(topic -> options.topics().isPresent() || topic.selected())
+                .toList();
+    }
+
+    private OptionalLong lastPointOutside(List<Window> excluded) {
+        List<TopicHistory> wanted = new ArrayList<>(wanted());
+        List<Window> records = Window.subtract(windows(wanted, options::selects), excluded);
         if (!options.has(Flag.SKIP_GROUPS)) {
             catalog.topics().stream()
                     .filter(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS))
@@ -75,12 +81,12 @@ final class SourceSelection {
         }
         List<Window> withGroups =
                 windows(wanted, name -> options.selects(name) || name.equals(TopicSettings.GROUP_OFFSETS));
-        return IntStream.rangeClosed(1, records.size())
+        OptionalLong common = IntStream.rangeClosed(1, records.size())
                 .mapToObj(fromEnd -> records.get(records.size() - fromEnd))
                 .flatMapToLong(
                         window -> lastUpTo(withGroups, window.lastMs()).stream().filter(window::contains))
-                .findFirst()
-                .orElse(lastUpTo(records, Long.MAX_VALUE).orElse(lastSeenMs));
+                .findFirst();
+        return common.isPresent() ? common : lastUpTo(records, Long.MAX_VALUE);
     }
 
     /** A topic that is asked for by name is also needed at the times at which it was excluded. */
@@ -132,7 +138,7 @@ final class SourceSelection {
                 .filter(source -> !failovers.hasMoved(source.getKey()))
                 .map(Map.Entry::getValue)
                 .toList();
-        Stops.report(catalog, writtenHere, timeMs, findings);
+        Stops.report(catalog, writtenHere, timeMs, this::lastPointOutside, findings);
         return List.copyOf(sources.values());
     }
 

@@ -12,6 +12,7 @@ import io.tidemark.v1.PlanWarning;
 import io.tidemark.warning.WarningCode;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,12 @@ class StopsTest {
         TopicSettings mirror =
                 new TopicSettings("orders", 1, 1, Map.of(), Map.of(), null, true, null, null, null, null, null, null);
         PlanFindings findings = new PlanFindings(RestoreOptions.defaults().with(RestoreOptions.Flag.ALLOW_MIRROR));
-        Stops.report(catalog, List.of(new Source(new UUID(0, 1), mirror, List.of(), timeMs)), timeMs, findings);
+        Stops.report(
+                catalog,
+                List.of(new Source(new UUID(0, 1), mirror, List.of(), timeMs)),
+                timeMs,
+                excluded -> OptionalLong.empty(),
+                findings);
         return findings.warnings();
     }
 }
