@@ -79,4 +79,9 @@ record CountedStore(ObjectStore store, Consumer<RequestKind> counter) implements
     public void close() {
         store.close();
     }
+
+    @Override
+    public void deleteUnfinished() {
+        store.deleteUnfinished();
+    }
 }

@@ -165,6 +165,15 @@ public final class MarkedStore implements TierStore {
         }
     }
 
+    @Override
+    public void deleteUnfinished() throws TierException {
+        try {
+            objects.deleteUnfinished();
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+    }
+
     /** How much later one object was written than another, by the store's own clock and to a second; 0 if it lists only one. */
     long msBetween(String earlierKey, String laterKey) throws TierException {
         OptionalLong earlier = modifiedMs(earlierKey);

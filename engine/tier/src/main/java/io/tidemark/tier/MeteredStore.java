@@ -41,6 +41,11 @@ final class MeteredStore implements TierStore {
     }
 
     @Override
+    public void deleteUnfinished() throws TierException {
+        store.deleteUnfinished();
+    }
+
+    @Override
     public boolean keepsVersions() {
         return store.keepsVersions();
     }

@@ -54,6 +54,9 @@ final class TierErasure {
                     left.remove(left.size() - 1);
                 }
             }
+            if (left.isEmpty()) {
+                tier.store().deleteUnfinished();
+            }
             return new Done(null, null);
         }
     }

@@ -27,6 +27,9 @@ public interface TierStore {
     /** Deletes an object, if it exists. */
     void delete(String key) throws TierException;
 
+    /** Deletes the bytes that interrupted uploads have left outside any object. */
+    default void deleteUnfinished() throws TierException {}
+
     /** Whether the store is known to keep every overwritten object as a version. It sends no request. */
     boolean keepsVersions();
 

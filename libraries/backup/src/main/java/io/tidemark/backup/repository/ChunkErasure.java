@@ -220,7 +220,8 @@ final class ChunkErasure {
                 : swept.refusedObjects() > 0
                         ? "the store has refused to delete replaced objects; prune again once their lock has ended"
                         : "";
-        if (obstacle.isEmpty()) {
+        if (obstacle.isEmpty() && !finishing.isEmpty()) {
+            snapshot.storage().store().deleteUnfinished();
             finishing.forEach(key -> snapshot.storage().create(key, new byte[0]));
         }
         Map<UUID, Prune.Erased> erased = new TreeMap<>();

@@ -61,4 +61,9 @@ record RetryingStore(ObjectStore store, Outages outages) implements ObjectStore 
     public boolean refusesConditionalWrites() {
         return store.refusesConditionalWrites();
     }
+
+    @Override
+    public void deleteUnfinished() {
+        store.deleteUnfinished();
+    }
 }

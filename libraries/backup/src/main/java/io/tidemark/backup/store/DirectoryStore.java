@@ -76,6 +76,15 @@ public final class DirectoryStore implements ObjectStore {
 
     private boolean store(String key, byte[] content, boolean replaces) {
         ObjectKeys.checkCreate(key, content);
+        Boolean stored = null;
+        while (stored == null) {
+            stored = tryStore(key, content, replaces);
+        }
+        return stored;
+    }
+
+    /** Null if {@link #deleteUnfinished} has taken the temporary file. */
+    private @Nullable Boolean tryStore(String key, byte[] content, boolean replaces) {
         Path file = root.resolve(key);
         Path temporary = temporaries.resolve(UUID.randomUUID().toString());
         try {
@@ -84,7 +93,7 @@ public final class DirectoryStore implements ObjectStore {
             createDirectory(temporaries, isShared);
             createDirectory(parent(file), isShared);
             if (!swept.getAndSet(true)) {
-                deleteAbandonedFiles();
+                deleteTemporaries(System.currentTimeMillis() - ABANDONED_AFTER.toMillis());
             }
             try {
                 write(temporary, content, isShared);
@@ -94,6 +103,11 @@ public final class DirectoryStore implements ObjectStore {
                 boolean stored = replaces || publish(temporary, file);
                 DurableFiles.forceDirectory(parent(file));
                 return stored;
+            } catch (NoSuchFileException e) {
+                if (Files.notExists(temporary) && Files.isDirectory(temporaries) && Files.isDirectory(parent(file))) {
+                    return null;
+                }
+                throw e;
             } finally {
                 Files.deleteIfExists(temporary);
             }
@@ -174,13 +188,26 @@ public final class DirectoryStore implements ObjectStore {
         } catch (FileAlreadyExistsException e) {
             // NFS also reports this when it repeats a link whose reply was lost.
             return Files.mismatch(file, temporary) < 0;
+        } catch (NoSuchFileException e) {
+            throw e;
         } catch (FileSystemException e) {
             throw new IOException("failed to create a hard link, which the file system must support: " + reason(e), e);
         }
     }
 
-    private void deleteAbandonedFiles() throws IOException {
-        long cutoffMs = System.currentTimeMillis() - ABANDONED_AFTER.toMillis();
+    @Override
+    public void deleteUnfinished() {
+        try {
+            if (Files.isDirectory(temporaries)) {
+                deleteTemporaries(Long.MAX_VALUE);
+                DurableFiles.forceDirectory(temporaries);
+            }
+        } catch (IOException e) {
+            throw failure("delete the files in", temporaries, 0, e);
+        }
+    }
+
+    private void deleteTemporaries(long cutoffMs) throws IOException {
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(temporaries, "????????-????-????-????-????????????")) {
             for (Path file : files) {

@@ -96,6 +96,9 @@ public interface ObjectStore extends AutoCloseable {
     /** Deletes an object. Succeeds if there is none. */
     void delete(String key);
 
+    /** Deletes the bytes that interrupted writes have left outside any object. A write that is still running succeeds all the same. */
+    default void deleteUnfinished() {}
+
     /** Overwrites or creates an object. The built-in stores do so atomically; this default deletes it first. */
     default void replace(String key, byte[] content) {
         delete(key);

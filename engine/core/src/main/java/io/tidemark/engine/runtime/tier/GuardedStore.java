@@ -38,6 +38,14 @@ final class GuardedStore implements TierStore {
     }
 
     @Override
+    public void deleteUnfinished() throws TierException {
+        call(() -> {
+            store.deleteUnfinished();
+            return "";
+        });
+    }
+
+    @Override
     public boolean keepsVersions() {
         return store.keepsVersions();
     }
