@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -291,5 +292,42 @@ class ErasedPlacesTest {
             assertThat(new MarkerSearch("v-set-aside").filesUnder(standby.cluster.dataDirectory(1)))
                     .isEmpty();
         }
+    }
+
+    @Test
+    void theFilesOfInterruptedWritesLeaveTheRepositoryAndTheTier() throws IOException {
+        String repo = " --repo " + directory;
+        site.run(0, "topic create torn --partitions 1" + Site.TIERED);
+        write("torn", "ann", "v-torn");
+        site.run(0, "backup run --topic torn" + repo);
+        for (Path store : List.of(directory, tier)) {
+            Files.writeString(store.resolve(".tmp").resolve(UUID.randomUUID().toString()), "v-torn");
+        }
+
+        site.run(0, "topic erase torn --key ann" + YES + repo);
+        site.run(0, "topic erasures torn --wait");
+
+        assertThat(List.of(directory, tier))
+                .allSatisfy(store ->
+                        assertThat(new MarkerSearch("v-torn").filesUnder(store)).isEmpty());
+    }
+
+    @Test
+    void aRepositoryIsPendingWhileAnInterruptedBackupHasUncommittedPacks() throws IOException {
+        String repo = " --repo " + directory;
+        site.run(0, "topic create killed --partitions 1");
+        write("killed", "ann", "v-uncommitted");
+        site.run(0, "backup run --topic killed" + repo);
+        Path pack = files(directory, "/packs/").iterator().next();
+        Files.writeString(pack.resolveSibling("999"), "v-uncommitted");
+        String erase = "topic erase killed --key ann" + YES + repo;
+
+        String output = site.run(3, erase);
+
+        assertThat(site.run(3, "topic erasures killed --wait")).contains("uncommitted packs");
+        site.run(0, "backup run --topic killed" + repo);
+        site.run(0, erase + Site.repeat(output));
+        site.run(0, "topic erasures killed --wait");
+        assertThat(new MarkerSearch("v-uncommitted").filesUnder(directory)).isEmpty();
     }
 }

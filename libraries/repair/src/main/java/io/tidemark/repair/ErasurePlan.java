@@ -405,13 +405,14 @@ public final class ErasurePlan {
 
     private static List<String> obstacles(Prune.Outcome outcome) {
         Prune.Result result = outcome.result();
-        boolean keepsBytes = result.refusedObjects() + result.unreadablePacks() + result.versionedBytes() > 0;
-        List<String> reasons = outcome.erased().values().stream()
-                .map(Prune.Erased::reason)
+        List<String> reasons = Stream.concat(
+                        outcome.erased().values().stream().map(Prune.Erased::reason), Stream.of(outcome.obstacle()))
                 .filter(text -> !text.isEmpty())
                 .distinct()
                 .toList();
-        return reasons.isEmpty() && keepsBytes ? List.of("the store keeps some of the replaced objects") : reasons;
+        return reasons.isEmpty() && result.refusedObjects() + result.versionedBytes() > 0
+                ? List.of("the store keeps some of the replaced objects")
+                : reasons;
     }
 
     private List<Integer> store(List<Retraction> erased) {

@@ -61,7 +61,26 @@ public final class StoredRetractions {
 
     /** A cut also raises the version, but a reinstatement is final. */
     private static boolean supersedes(Retraction row, Retraction known) {
-        return !known.getReinstated() && row.getVersion() >= known.getVersion() && !row.equals(known);
+        return !known.getReinstated() && row.getVersion() >= known.getVersion() && !isSame(row, known);
+    }
+
+    private static boolean isSame(Retraction row, Retraction known) {
+        return row.equals(known) || withoutUnseen(row).equals(known);
+    }
+
+    /** An erasure in the form for a copy that was made after the replicas had lost the records that its search has not seen. */
+    public static Retraction withoutUnseen(Retraction row) {
+        return row.hasSearch()
+                ? row.toBuilder()
+                        .setSearch(row.getSearch().toBuilder().clearPartitions())
+                        .build()
+                : row;
+    }
+
+    /** Whether a cluster's row is stored. */
+    public boolean has(Retraction listed) {
+        Retraction row = listed.toBuilder().clearTopic().clearTopicId().build();
+        return forms.getOrDefault(row.getId(), List.of()).stream().anyMatch(form -> isSame(row, form.row));
     }
 
     /** Takes the new retractions and the reinstatements of {@link Successors}. Their cuts and leader epochs concern only their own logs. */

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Removes erased records from the chunks that a prune keeps. An empty object under {@code erased/} says that no pack has those of an
@@ -45,6 +46,7 @@ final class ChunkErasure {
     private final Map<UUID, String> unfinished = new HashMap<>();
     private final Map<UUID, Long> lastErasureMs = new TreeMap<>();
     private final Map<String, Boolean> changedPacks = new HashMap<>();
+    private final boolean hasUncommitted;
     private boolean hasUnreadable;
     private long records;
 
@@ -56,10 +58,13 @@ final class ChunkErasure {
         Catalog catalog = snapshot.storedCatalog();
         Set<String> finished = new HashSet<>();
         List<TopicHistory> topics = List.copyOf(catalog.topics());
+        Set<String> storedIds = new HashSet<>();
         Map<UUID, List<Retraction>> erasures = new HashMap<>();
         for (TopicHistory topic : topics) {
-            List<Retraction> rows = new ArrayList<>(new StoredRetractions(topic).erasures());
-            rows.addAll(selector.erasures(topic));
+            StoredRetractions stored = new StoredRetractions(topic);
+            List<Retraction> rows = new ArrayList<>(stored.erasures());
+            rows.forEach(row -> storedIds.add(RetractedSpans.idOf(row)));
+            selector.erasures(topic).stream().filter(row -> !stored.has(row)).forEach(rows::add);
             erasures.put(topic.id(), rows);
         }
         if (erasures.values().stream().anyMatch(rows -> !rows.isEmpty())) {
@@ -67,6 +72,12 @@ final class ChunkErasure {
         }
         topics.forEach(
                 topic -> add(topic, catalog.timelines(topic), erasures.getOrDefault(topic.id(), List.of()), finished));
+        // The commit that stores an erasure also commits or abandons every pack that the backup has written before.
+        boolean isAheadOfBackup = Stream.concat(
+                        erasures.values().stream().flatMap(List::stream).map(RetractedSpans::idOf),
+                        Stream.of(selector.erasureId()))
+                .anyMatch(id -> !id.isEmpty() && !storedIds.contains(id));
+        this.hasUncommitted = isAheadOfBackup && new Sweep(snapshot).hasUncommittedPacks();
     }
 
     static String searchedKey(UUID topicId, String erasureId) {
@@ -213,13 +224,20 @@ final class ChunkErasure {
                 BatchSubset.without(left.batch(), selected.or(offset -> offset < startOffset)), left.arrivalMs());
     }
 
-    /** Call it after the sweep. Returns what the repository can confirm, by topic id. */
-    Map<UUID, Prune.Erased> finish(Prune.Result swept, long unreadablePacks) {
-        String obstacle = hasUnreadable || unreadablePacks > 0
-                ? "some packs are unreadable; run 'tidemark backup repair', and prune again"
-                : swept.refusedObjects() > 0
-                        ? "the store has refused to delete replaced objects; prune again once their lock has ended"
-                        : "";
+    private String obstacle(Prune.Result swept, long unreadablePacks) {
+        if (hasUnreadable || unreadablePacks > 0) {
+            return "some packs are unreadable; run 'tidemark backup repair', and prune again";
+        } else if (swept.refusedObjects() > 0) {
+            return "the store has refused to delete replaced objects; prune again once their lock has ended";
+        }
+        return hasUncommitted
+                ? "a running or interrupted backup has uncommitted packs; run it, and then repeat this command with --repeat"
+                : "";
+    }
+
+    /** Call it after the sweep. Returns what the repository can confirm. */
+    Prune.Outcome finish(Prune.Result swept, Prune.Result whole) {
+        String obstacle = obstacle(swept, whole.unreadablePacks());
         if (obstacle.isEmpty() && !finishing.isEmpty()) {
             snapshot.storage().store().deleteUnfinished();
             finishing.forEach(key -> snapshot.storage().create(key, new byte[0]));
@@ -235,6 +253,6 @@ final class ChunkErasure {
                                     : "";
             erased.put(topicId, new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason));
         });
-        return erased;
+        return new Prune.Outcome(whole, erased, records, obstacle);
     }
 }

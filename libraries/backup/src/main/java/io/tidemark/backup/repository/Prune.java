@@ -66,8 +66,9 @@ public final class Prune {
      * A prune's result, and the state of the erasures by topic id.
      *
      * @param records the erased records that it has removed
+     * @param obstacle why any topic's erased records may be left; empty if there is no such cause
      */
-    public record Outcome(Result result, Map<UUID, Erased> erased, long records) {}
+    public record Outcome(Result result, Map<UUID, Erased> erased, long records, String obstacle) {}
 
     /** Records to erase besides those that the repository's own erasures name. */
     public interface Selector {
@@ -171,6 +172,6 @@ public final class Prune {
                 swept.refusedObjects() + refusedSnapshots,
                 snapshot.storage().store().keepsDeletedVersions() ? swept.deletedBytes() : 0,
                 rewritten.unreadablePacks());
-        return new Outcome(result, erasure.finish(swept, rewritten.unreadablePacks()), erasure.records());
+        return erasure.finish(swept, result);
     }
 }

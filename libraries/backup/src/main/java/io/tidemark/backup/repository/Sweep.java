@@ -80,6 +80,19 @@ final class Sweep {
                 });
     }
 
+    /** Whether a backup has written packs that it may still commit, and that no prune can search or delete. */
+    boolean hasUncommittedPacks() {
+        boolean[] found = {false};
+        snapshot.storage()
+                .store()
+                .forEach(
+                        Layout.PACKS,
+                        object -> found[0] |= Layout.ObjectId.parse(object.key())
+                                .filter(this::mayBeCommitted)
+                                .isPresent());
+        return found[0];
+    }
+
     private boolean mayBeCommitted(Layout.ObjectId id) {
         return id.epoch() > snapshot.state().commit()
                 || snapshot.state().authors().stream()

@@ -7,7 +7,9 @@ import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.MissedTopics;
+import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
@@ -29,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -265,6 +268,20 @@ final class BackupLoop implements AutoCloseable {
         listAndCommit();
     }
 
+    /** A topic that is first read after its replicas have confirmed an erasure has no record that the search has missed. */
+    private List<Retraction> retractions() {
+        List<Retraction> rows = source.retractions();
+        Predicate<Retraction> isOfNewTopic = row -> row.getSearch().getPartitionsCount() > 0
+                && capture.catalog().topic(TopicIds.of(row.getTopicId())).isEmpty();
+        Map<UUID, Long> untilMs = rows.stream().anyMatch(isOfNewTopic) ? source.erasedUntilMs() : Map.of();
+        return rows.stream()
+                .map(row -> isOfNewTopic.test(row)
+                                && row.getTimeMs() <= untilMs.getOrDefault(TopicIds.of(row.getTopicId()), 0L)
+                        ? StoredRetractions.withoutUnseen(row)
+                        : row)
+                .toList();
+    }
+
     /** Commits even if the cluster is down, which shows other processes that this one is alive. */
     private void listAndCommit() {
         List<MissedTopic> missed = List.of();
@@ -274,7 +291,7 @@ final class BackupLoop implements AutoCloseable {
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
             List<MissedTopic> found = findMissed(topics, afterMs);
-            List<Retraction> retractions = source.retractions();
+            List<Retraction> retractions = retractions();
             Runnable saveGroupConfigs = groupConfigs.read(beforeMs);
             Optional<List<Acl>> currentAcls = source.acls();
             Runnable saveUsers = users.read(beforeMs);

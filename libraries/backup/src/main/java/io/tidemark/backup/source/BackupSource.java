@@ -169,6 +169,11 @@ public interface BackupSource extends AutoCloseable {
         return List.of();
     }
 
+    /** By topic id, the time up to which the replicas and the tier have carried out the erasures. */
+    default Map<UUID, Long> erasedUntilMs() {
+        return Map.of();
+    }
+
     /** The configs that are set on groups; not {@code supported} if the source has no such thing. */
     default ListGroupConfigsResponse groupConfigs() {
         return ListGroupConfigsResponse.getDefaultInstance();

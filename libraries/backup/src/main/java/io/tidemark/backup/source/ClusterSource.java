@@ -38,6 +38,7 @@ import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.UserRecord;
 import io.tidemark.warning.Warnings;
+import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.SiteDefaults;
 import java.nio.charset.StandardCharsets;
@@ -111,6 +112,14 @@ public final class ClusterSource implements BackupSource {
         return retractions
                 .list(ListRetractionsRequest.newBuilder().setWithRetired(true).build())
                 .getRetractionsList();
+    }
+
+    @Override
+    public Map<UUID, Long> erasedUntilMs() {
+        return admin.describeBackups().getStatusesList().stream()
+                .collect(Collectors.toMap(status -> TopicIds.of(status.getTopicId()), status -> ErasedCopies.named(
+                                status, ErasedCopies.REPLICAS)
+                        .getErasedUntilMs()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +158,24 @@ class DirectoryStoreTest {
         store.createIfAbsent("config", new byte[1]);
 
         assertThat(temporaries.toFile().listFiles()).containsExactly(active.toFile());
+    }
+
+    @Test
+    void writesSucceedWhileUnfinishedOnesAreDeleted(@TempDir Path directory) {
+        ObjectStore store = new DirectoryStore(directory);
+        CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 20; i++) {
+                store.createIfAbsent("a/" + i, new byte[100_000]);
+                store.replace("b/" + i, new byte[100_000]);
+            }
+        });
+
+        for (int i = 0; i < 2_000 && !writes.isDone(); i++) {
+            new DirectoryStore(directory).deleteUnfinished();
+        }
+
+        writes.join();
+        assertThat(store.list("", null, 100).entries()).hasSize(40).allMatch(entry -> entry.sizeBytes() == 100_000);
     }
 
     @Test
