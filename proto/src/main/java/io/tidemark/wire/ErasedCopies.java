@@ -7,6 +7,8 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,9 @@ public final class ErasedCopies {
     public static final String STANDBY = "standby-";
     public static final String BACKUP = "backup-";
 
+    /** Before the id of the cluster from which this one has taken the topic over. */
+    public static final String SOURCE = "source-";
+
     /** Before an erasure's id: an operator vouches that this topic needs no search for it. */
     public static final String VOUCHED = "erasure-";
 
@@ -36,6 +41,28 @@ public final class ErasedCopies {
 
     public static String backup(ByteString locationId) {
         return BACKUP + HexFormat.of().formatHex(locationId.toByteArray());
+    }
+
+    /** The entry by which an operator vouches that a topic needs no search for the erasure. */
+    public static String vouched(Retraction erasure) {
+        return VOUCHED + RetractedSpans.idOf(erasure);
+    }
+
+    /** Adds the old source of a promoted topic, unless it is dismissed or one of the standbys. It never reports as a source. */
+    public static BackupStatus withOldSource(BackupStatus status, TopicStatus topic) {
+        if (topic.getOriginsCount() == 0
+                || (topic.getForkEpochsCount() == 0 && topic.getState() != TopicState.TOPIC_STATE_PROMOTING)) {
+            return status;
+        }
+        String clusterId = topic.getOrigins(0).getClusterId();
+        boolean isListed = of(status).stream()
+                .map(ErasedCopy::getName)
+                .anyMatch(name -> name.equals(SOURCE + clusterId) || name.startsWith(STANDBY + clusterId + "/"));
+        return isListed
+                ? status
+                : status.toBuilder()
+                        .addCopies(ErasedCopy.newBuilder().setName(SOURCE + clusterId))
+                        .build();
     }
 
     /** The stored entry; an empty one if there is none. */

@@ -11,11 +11,10 @@ import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.admin.RetractionClient;
+import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.repair.ErasurePlan;
-import io.tidemark.repair.ErasureProof;
 import io.tidemark.text.Durations;
 import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
@@ -83,22 +82,21 @@ public final class TopicErasures implements Callable<Integer> {
     public Integer call() {
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs();
         ClientConfig config = cluster.clientConfig(Map.of());
-        try (Admin admin = session.clients().admin(config);
-                RetractionClient retractions = new RetractionClient(config)) {
+        try (Admin admin = session.clients().admin(config)) {
             if (dismissed != null) {
-                dismiss(admin, new ErasureProof(admin, retractions).dismissals(topic, dismissed));
+                dismiss(admin, ErasureProof.of(admin).dismissals(topic, dismissed));
             }
-            List<ErasureProof.Erasure> all = new ErasureProof(admin, retractions).erasures(topic);
+            List<ErasureProof.Erasure> all = ErasureProof.of(admin).erasures(topic);
             if (all.isEmpty() && !topic.isEmpty()) {
                 // Fails for a mistyped name, which must not pass as clean.
                 var unused = admin.describeTopics(List.of(topic));
             }
             if (waits && isAdvancing(all)) {
-                hurry(admin, new ErasureProof(admin, retractions).hurries(topic));
+                hurry(admin, ErasureProof.of(admin).hurries(topic));
             }
             while (waits && isAdvancing(all) && MonotonicClock.nowMs() < deadlineMs) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MS));
-                all = new ErasureProof(admin, retractions).erasures(topic);
+                all = ErasureProof.of(admin).erasures(topic);
             }
             boolean isClean = all.stream().allMatch(ErasureProof.Erasure::clean);
             print(isClean, all);

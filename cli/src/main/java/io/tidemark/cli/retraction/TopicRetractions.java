@@ -11,9 +11,9 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.repair.ErasureProof;
 import io.tidemark.repair.LaggingCopies;
 import io.tidemark.repair.LogStarts;
 import io.tidemark.repair.Producers;
@@ -125,7 +125,7 @@ public final class TopicRetractions implements Callable<Integer> {
                     .thenComparing(Retraction::getTopic));
             LogStarts starts = new LogStarts();
             List<Retraction> pruned = prune && !rows.isEmpty()
-                    ? starts.prune(admin, retractions, withoutPending(admin, retractions, rows), session.terminal())
+                    ? starts.prune(admin, retractions, withoutPending(admin, rows), session.terminal())
                     : List.of();
             rows.removeAll(Set.copyOf(pruned));
             Set<ByteString> deleted = admin.listDeletedTopics().stream()
@@ -143,11 +143,11 @@ public final class TopicRetractions implements Callable<Integer> {
     }
 
     /** A pruned erasure is no longer listed, so it must not be pending anywhere. */
-    private static List<Retraction> withoutPending(Admin admin, RetractionClient retractions, List<Retraction> rows) {
+    private static List<Retraction> withoutPending(Admin admin, List<Retraction> rows) {
         if (rows.stream().noneMatch(Retraction::getErased)) {
             return rows;
         }
-        ErasureProof proof = new ErasureProof(admin, retractions);
+        ErasureProof proof = ErasureProof.of(admin);
         return rows.stream()
                 .filter(row -> !row.getErased() || proof.isClean(row))
                 .toList();

@@ -7,9 +7,16 @@ import io.tidemark.client.Header;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.Finding;
+import io.tidemark.diagnostics.FindingCode;
+import io.tidemark.diagnostics.Resource;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.DescribeBackupsResponse;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -146,12 +153,62 @@ class ErasedNamesTest {
             String repeat = Site.repeat(site.run(3, "topic erase t" + offset + YES + " --repo " + directory));
 
             assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
+            assertThat(overdue(site, Duration.ofDays(1))).isEmpty();
+            assertThat(overdue(site, Duration.ofDays(3))).containsExactly(Resource.topic("t"));
             site.run(0, "topic delete t --purge");
             assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
+            assertThat(overdue(site, Duration.ofDays(3))).containsExactly(Resource.topic("t"));
             site.run(0, "topic erase copy" + offset + repeat + YES);
 
             site.run(0, WAIT);
             assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+            assertThat(overdue(site, Duration.ofDays(3))).isEmpty();
+        }
+    }
+
+    /** The topics of whose erasures the doctor would warn after a time. */
+    private static List<Resource> overdue(Site site, Duration later) {
+        try (Admin admin = Admin.create(site.cluster.clientConfig())) {
+            DescribeBackupsResponse then = admin.describeBackups().toBuilder()
+                    .setWallTimeMs(System.currentTimeMillis() + later.toMillis())
+                    .build();
+            Admin ahead = (Admin) Proxy.newProxyInstance(
+                    Admin.class.getClassLoader(),
+                    new Class<?>[] {Admin.class},
+                    (proxy, method, arguments) ->
+                            method.getName().equals("describeBackups") ? then : method.invoke(admin, arguments));
+            return new Diagnostics(ahead)
+                    .doctor(List.of(), Diagnostics.BACKUP_MAX_AGE).stream()
+                            .filter(finding -> finding.code() == FindingCode.TOPIC_ERASURE_PENDING)
+                            .map(Finding::resource)
+                            .toList();
+        }
+    }
+
+    @Test
+    void theOldSourceOfAFailoverOutlastsItsLinkAndTheTopic() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            for (String topic : List.of("t", "purged")) {
+                create(site, topic);
+                write(site, topic, "ann", "v-secret");
+            }
+            standby.run(0, "mirror create dr --source " + site.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(List.of("t", "purged"))
+                    .allMatch(topic -> standby.read(topic).size() == 1));
+            standby.run("mirror failover dr --no-fence --yes");
+            standby.run(0, "topic erase t purged --key ann" + YES);
+            standby.run(3, WAIT);
+
+            standby.run(0, "topic delete purged");
+            standby.run(3, WAIT + " purged");
+            standby.run(0, "topic delete purged --purge");
+            standby.run(3, WAIT + " purged");
+            standby.run(0, "mirror delete dr --yes");
+            String source = standby.run(3, WAIT + " t").replaceFirst("(?s).*(source-\\S+).*", "$1");
+
+            assertThat(overdue(standby, Duration.ofDays(3))).contains(Resource.topic("t"));
+            assertThat(standby.run(0, WAIT + " t --yes --dismiss " + source)).contains("dismissed");
         }
     }
 
@@ -242,7 +299,7 @@ class ErasedNamesTest {
             standby.run("mirror failover dr --yes");
             standby.run(0, "topic erase t --key ann" + YES);
 
-            assertThat(standby.run(3, WAIT)).containsPattern("source-dr +pending");
+            assertThat(standby.run(3, WAIT)).containsPattern("source-\\S+ +pending");
             Site.eventually(() -> standby.run(0, "mirror failback dr --yes"));
             Site.eventually(() -> {
                 site.run("topic delete t.diverged.1 --purge --if-exists");

@@ -23,9 +23,6 @@ import java.util.Set;
 
 /** Checks the results that backups and restore drills have recorded, and what restores have left to do. */
 final class BackupCheckup {
-    /** A daily prune has run by then. */
-    private static final long ERASURE_MAX_MS = 2 * 86_400_000L;
-
     static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
 
     /** The limit of {@code BackupStatus.other_locations}. */
@@ -148,15 +145,6 @@ final class BackupCheckup {
                     "has a backup that lacks the retraction of " + Instant.ofEpochMilli(status.getRetractedMs())
                             + ", so a restore can show the retracted records",
                     "run 'tidemark backup run' for each repository, with the tool of this release"));
-        }
-        if (status.getPendingErasuresMsCount() > 0
-                && backups.getWallTimeMs() - status.getPendingErasuresMs(0) > ERASURE_MAX_MS) {
-            findings.add(new Finding(
-                    FindingCode.TOPIC_ERASURE_PENDING,
-                    topic,
-                    "has a copy that may still have the records that were erased at "
-                            + Instant.ofEpochMilli(status.getPendingErasuresMs(0)),
-                    "run 'tidemark topic erasures' for the copy and the cause"));
         }
         CopyReports.showingMirror(status, backups.getWallTimeMs())
                 .filter(unused -> status.getRetractedMs() > 0)

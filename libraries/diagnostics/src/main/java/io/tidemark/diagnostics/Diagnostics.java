@@ -105,6 +105,7 @@ public final class Diagnostics {
             groups.apply(topic).ifPresent(findings::add);
             findings.addAll(sites.run(topic, layout));
         }
+        findings.addAll(recorded.getSupported() ? ErasureCheckup.run(admin, topics, nowMs) : List.of());
         TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
         // The listings would wait for a broker that does not respond.
         if (findings.stream().noneMatch(finding -> finding.code() == FindingCode.BROKER_UNREACHABLE)) {

@@ -4,6 +4,7 @@ package io.tidemark.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
@@ -12,6 +13,7 @@ import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -49,12 +51,16 @@ class BackupCheckupTest {
 
     @Test
     void anErasureThatIsPendingForMoreThanTwoDaysIsReported() {
-        long twoDaysAgo = 10_000 - Duration.ofDays(2).toMillis();
+        long nowMs = 10_000 + Duration.ofDays(2).toMillis();
+        List<ErasureProof.Erasure> erasures = List.of(
+                new ErasureProof.Erasure("a", "clean", 1, 9_999, "", "", true, List.of()),
+                new ErasureProof.Erasure("a", "late", 1, 9_999, "", "", false, List.of()),
+                new ErasureProof.Erasure("b", "recent", 1, 10_000, "", "", false, List.of()));
 
-        assertThat(codes(until(9_000).addPendingErasuresMs(twoDaysAgo)))
-                .doesNotContain(FindingCode.TOPIC_ERASURE_PENDING);
-        assertThat(codes(until(9_000).addPendingErasuresMs(twoDaysAgo - 1)))
-                .contains(FindingCode.TOPIC_ERASURE_PENDING);
+        assertThat(ErasureCheckup.run(erasures, List.of(), nowMs))
+                .extracting(Finding::resource)
+                .containsExactly(Resource.topic("late"));
+        assertThat(ErasureCheckup.run(erasures, List.of("recent"), nowMs)).isEmpty();
     }
 
     @Test

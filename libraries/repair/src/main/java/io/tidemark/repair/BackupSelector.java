@@ -11,6 +11,7 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.RelatedTopics;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;

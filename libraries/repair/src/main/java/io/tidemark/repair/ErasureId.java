@@ -3,10 +3,12 @@ package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.format.Sha256;
-import io.tidemark.client.admin.RetractionClient;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.warning.Names;
+import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.RetractedSpans;
 import java.nio.ByteBuffer;
@@ -73,8 +75,8 @@ record ErasureId(String id, String check) {
     }
 
     /** Its rows in all topics, without their spans. */
-    List<Retraction> rows(RetractionClient retractions) {
-        return ErasureProof.list(retractions).stream()
+    List<Retraction> rows(Admin admin) {
+        return admin.listErasures().stream()
                 .filter(row -> RetractedSpans.idOf(row).equals(id))
                 .toList();
     }
@@ -88,16 +90,16 @@ record ErasureId(String id, String check) {
             List<Retraction> rows, List<TopicDescription> all, List<TopicDescription> chosen, boolean needsAll) {
         Set<ByteString> chosenIds =
                 chosen.stream().map(TopicDescription::getTopicId).collect(Collectors.toSet());
-        Set<String> names = Stream.concat(chosen.stream(), RelatedTopics.of(all, chosenIds).stream())
+        RelatedTopics related = new RelatedTopics(all);
+        Set<String> names = Stream.concat(chosen.stream(), related.of(chosenIds).stream())
                 .map(topic -> ReservedNames.formerName(topic.getName()))
                 .collect(Collectors.toSet());
         Set<String> live = all.stream().map(TopicDescription::getName).collect(Collectors.toSet());
         Map<Boolean, List<Retraction>> byChosen = rows.stream()
                 .collect(Collectors.partitioningBy(row -> RelatedTopics.isFormer(row.getTopic(), names)
-                        || RelatedTopics.of(all, row).stream()
-                                .anyMatch(copy -> chosenIds.contains(copy.getTopicId()))));
+                        || related.of(row).stream().anyMatch(copy -> chosenIds.contains(copy.getTopicId()))));
         List<String> omitted = byChosen.getOrDefault(false, List.of()).stream()
-                .filter(row -> !row.getId().contains(ErasurePlan.LETTERS))
+                .filter(row -> !row.getId().contains(ErasureProof.LETTERS))
                 .map(Retraction::getTopic)
                 .filter(live::contains)
                 .toList();

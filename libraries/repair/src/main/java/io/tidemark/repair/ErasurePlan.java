@@ -7,6 +7,7 @@ import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.source.ClusterSource;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
@@ -17,6 +18,7 @@ import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
 import io.tidemark.wire.TopicStates;
@@ -36,9 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An erasure whose records have been found. Nothing changes before {@link #apply}. */
 public final class ErasurePlan {
-    /** Is in the id of the rows for an erasure's dead letters. */
-    static final String LETTERS = "-letters";
-
     private static final int ID_CHARS = 12;
     private static final int REPORTS_MAX = 500;
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
@@ -107,7 +106,7 @@ public final class ErasurePlan {
                 named.partitions().size() == 1 && chosen(named).get(0).getPartitionsCount() > 1;
         this.partitionNumbers =
                 isOnePartition ? Set.of(named.partitions().get(0).partition()) : Set.of();
-        List<Retraction> earlier = repeated == null ? List.of() : repeated.rows(target.retractions);
+        List<Retraction> earlier = repeated == null ? List.of() : repeated.rows(target.admin);
         this.erasedIn = earlier.stream().map(Retraction::getTopicId).collect(Collectors.toSet());
         this.scope = withRelated(named);
         // The search can take long, so a refusal of the topics or the user comes first.
@@ -120,7 +119,7 @@ public final class ErasurePlan {
         DeadLetterSearch letterSearch = letterSearch(found);
         letterSearch.requireSearchable(target.admin.listDeletedTopics());
         this.backupRecords = repository == null ? 0 : Prune.countErased(repository, selector(List.of(), letterSearch));
-        List<Retraction> foundLetters = deadLetters(letterSearch, id + LETTERS);
+        List<Retraction> foundLetters = deadLetters(letterSearch, id + ErasureProof.LETTERS);
         letterSearch.requireKnownOrigins();
         // A row makes every copy confirm again, which the search of one more repository must not.
         boolean needsRows = !findings.counts.isEmpty()
@@ -183,7 +182,7 @@ public final class ErasurePlan {
 
     private Scope withRelated(Scope named) {
         List<TransferPartition> partitions = new ArrayList<>(named.partitions());
-        for (TopicDescription topic : RelatedTopics.of(topics, named.topicIds())) {
+        for (TopicDescription topic : new RelatedTopics(topics).of(named.topicIds())) {
             if (!namesOffsets(named.selection())
                     && !TopicStates.isCopy(topic.getStatus().getState())) {
                 LogScanner.partitionsOf(topic).stream()
@@ -337,7 +336,8 @@ public final class ErasurePlan {
     }
 
     private void noteOtherCopies() {
-        for (TopicDescription deleted : RelatedTopics.deleted(target.admin.listDeletedTopics(), chosen(scope))) {
+        for (TopicDescription deleted :
+                RelatedTopics.deleted(RelatedTopics.describe(target.admin.listDeletedTopics()), chosen(scope))) {
             unsearched.add("the deleted topic " + deleted.getName() + " " + ErasureProof.DELETED);
         }
         Set<ByteString> ids = scope.topicIds();
@@ -382,8 +382,9 @@ public final class ErasurePlan {
         List<Integer> fenced = store(rows);
         store(letters);
         // No new letter gets a copy of an erased record, but some may have been written since the plan.
-        List<Retraction> late =
-                findings.counts.isEmpty() ? List.of() : deadLetters(letterSearch(List.of()), id + LETTERS + "-late");
+        List<Retraction> late = findings.counts.isEmpty()
+                ? List.of()
+                : deadLetters(letterSearch(List.of()), id + ErasureProof.LETTERS + "-late");
         store(count(late) == 0 ? List.of() : late);
         long lettersErased = count(letters) + count(late);
         String stored = rows.isEmpty() && erasureId.equals(id) ? null : erasureId;
@@ -448,7 +449,7 @@ public final class ErasurePlan {
         Set<ByteString> affected = new HashSet<>(searched.unseen.keySet());
         matching.forEach(row -> affected.add(row.getTopicId()));
         // The proof requires the erasure in each of their copies.
-        RelatedTopics.of(topics, affected).forEach(copy -> affected.add(copy.getTopicId()));
+        new RelatedTopics(topics).of(affected).forEach(copy -> affected.add(copy.getTopicId()));
         Set<ByteString> marked = chosen(wanted).stream()
                 .filter(topic -> !TopicStates.isCopy(topic.getStatus().getState()))
                 .map(TopicDescription::getTopicId)

@@ -6,6 +6,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetime;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Collection;

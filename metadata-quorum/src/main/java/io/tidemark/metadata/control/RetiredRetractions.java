@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.image.ClusterDelta;
+import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -25,7 +26,8 @@ final class RetiredRetractions {
         }
         List<Retraction> rows = new ArrayList<>();
         for (UUID topicId : delta.deletedTopics()) {
-            long erasedUntilMs = ErasedCopies.erasedUntilMs(ErasureRecording.statusOf(cluster, topicId));
+            long erasedUntilMs = ErasedCopies.erasedUntilMs(
+                    Erasures.withOldSource(cluster.before(), topicId, ErasureRecording.statusOf(cluster, topicId)));
             for (Retraction row : Retractions.of(cluster.before(), topicId)) {
                 rows.add(row.toBuilder()
                         .setUnconfirmed(row.getErased() && row.getTimeMs() > erasedUntilMs)

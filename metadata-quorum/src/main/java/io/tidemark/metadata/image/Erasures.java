@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.image;
 
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +27,14 @@ public final class Erasures {
         return image.rows(Retractions.TABLE).values().stream()
                 .filter(Retraction::getErased)
                 .collect(Collectors.groupingBy(row -> Uuids.of(row.getTopicId()), TreeMap::new, Collectors.toList()));
+    }
+
+    /** A topic's status with every copy that its erasures must reach. */
+    public static BackupStatus withOldSource(ClusterImage image, UUID topicId, BackupStatus status) {
+        TopicImage topic = image.topics().get(topicId);
+        return topic == null || of(image, topicId).isEmpty()
+                ? status
+                : ErasedCopies.withOldSource(status, topic.status());
     }
 
     /** The time of the latest one; 0 if there is none. */

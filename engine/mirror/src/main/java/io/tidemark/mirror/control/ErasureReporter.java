@@ -9,19 +9,19 @@ import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.Predecessors;
 import io.tidemark.mirror.sync.Receipts;
 import io.tidemark.mirror.sync.RetractionSync;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RetractedSpans;
-import io.tidemark.wire.TopicAncestors;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -37,8 +37,10 @@ record ErasureReporter(
         List<TopicImage> erased = withErasures(image, copies);
         Map<UUID, ErasedCopy> reports = new TreeMap<>();
         Set<UUID> followed = copies.stream().map(TopicImage::topicId).collect(Collectors.toSet());
+        ErasureCoverage coverage =
+                erased.isEmpty() ? new ErasureCoverage(List.of(), List.of(), List.of()) : coverage(image);
         for (TopicImage copy : erased) {
-            ErasedCopy report = report(image, copy, link, followed);
+            ErasedCopy report = report(image, copy, link, followed, coverage);
             if (report.getErasedUntilMs() > 0 || !report.getReason().isEmpty()) {
                 reports.put(Uuids.of(RetractionSync.sourceId(copy)), report);
             }
@@ -73,36 +75,53 @@ record ErasureReporter(
                 .toList();
     }
 
-    /** A related topic that the link does not follow copies no erasure, so each must be repeated there. */
-    private static ErasedCopy report(ClusterImage image, TopicImage copy, MirrorLink link, Set<UUID> followed) {
+    private static ErasureCoverage coverage(ClusterImage image) {
+        Map<Boolean, List<TopicDescription>> byDeleted = image.topics().values().stream()
+                .collect(Collectors.partitioningBy(
+                        TopicImage::isDeleted,
+                        Collectors.mapping(
+                                topic -> TopicDescription.newBuilder()
+                                        .setName(topic.name())
+                                        .setTopicId(Uuids.toBytes(topic.topicId()))
+                                        .setStatus(topic.status())
+                                        .build(),
+                                Collectors.toList())));
+        return new ErasureCoverage(
+                byDeleted.getOrDefault(false, List.of()),
+                byDeleted.getOrDefault(true, List.of()),
+                image.topics().values().stream()
+                        .flatMap(topic -> withRetired(image, topic))
+                        .toList());
+    }
+
+    /** A related topic that the link does not follow copies no erasure, so each must be repeated and carried out there. */
+    private static ErasedCopy report(
+            ClusterImage image, TopicImage copy, MirrorLink link, Set<UUID> followed, ErasureCoverage coverage) {
         ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
-        Set<ByteString> lineage = lineage(copy);
-        Stream<TopicImage> related = image.topics().values().stream()
-                .filter(topic -> !followed.contains(topic.topicId()) && !Collections.disjoint(lineage, lineage(topic)));
-        for (TopicImage aside : Stream.concat(Predecessors.setAside(image, copy.name()), related)
-                .toList()) {
-            long untilMs = repeatedUntilMs(image, copy, aside, link);
-            if (untilMs < report.getErasedUntilMs()) {
-                report.setErasedUntilMs(untilMs)
-                        .setReason("its topic " + aside.name()
-                                + " may have the records; on that cluster, repeat each erasure in that topic"
-                                + " with --repeat and run 'tidemark topic erasures', or purge it");
+        for (Retraction row : withRetired(image, copy).toList()) {
+            for (TopicDescription related : coverage.related(row)) {
+                TopicImage aside = Objects.requireNonNull(image.topics().get(Uuids.of(related.getTopicId())));
+                if (row.getTimeMs() <= report.getErasedUntilMs()
+                        && !followed.contains(aside.topicId())
+                        && !(coverage.covers(related, row)
+                                ? hasCarriedOut(image, aside, row, link)
+                                : ErasedCopies.named(status(image, aside), ErasedCopies.vouched(row))
+                                        .getDismissed())) {
+                    report.setErasedUntilMs(row.getTimeMs() - 1)
+                            .setReason("its topic " + aside.name()
+                                    + " may have the records; on that cluster, repeat each erasure in that topic"
+                                    + " with --repeat and run 'tidemark topic erasures', or purge it");
+                }
             }
         }
         return report.build();
     }
 
-    /** An erasure of other records does not count, although it confirms a later time. */
-    private static long repeatedUntilMs(ClusterImage image, TopicImage copy, TopicImage aside, MirrorLink link) {
-        long untilMs = erasedUntilMs(image, aside, link);
-        Set<String> done = withRetired(image, aside)
-                .filter(row -> row.getTimeMs() <= untilMs)
-                .map(RetractedSpans::idOf)
-                .collect(Collectors.toSet());
-        return withRetired(image, copy)
-                .filter(row -> !done.contains(RetractedSpans.idOf(row)))
-                .mapToLong(row -> row.getTimeMs() - 1)
-                .reduce(untilMs, Math::min);
+    private static boolean hasCarriedOut(ClusterImage image, TopicImage topic, Retraction erasure, MirrorLink link) {
+        long untilMs = erasedUntilMs(image, topic, link);
+        return withRetired(image, topic)
+                .filter(row -> RetractedSpans.idOf(row).equals(RetractedSpans.idOf(erasure)))
+                .allMatch(row -> row.getTimeMs() <= untilMs);
     }
 
     private static Stream<Retraction> withRetired(ClusterImage image, TopicImage topic) {
@@ -110,10 +129,6 @@ record ErasureReporter(
                 .flatMap(table ->
                         image.rows(table).subMap(topic.topicId() + "/", topic.topicId() + "0").values().stream())
                 .filter(Retraction::getErased);
-    }
-
-    private static Set<ByteString> lineage(TopicImage topic) {
-        return TopicAncestors.lineage(Uuids.toBytes(topic.topicId()), topic.status());
     }
 
     /** Lifts the rate limit of the copies for which an operator waits at the source. */

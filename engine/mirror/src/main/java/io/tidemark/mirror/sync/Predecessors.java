@@ -37,7 +37,7 @@ public final class Predecessors {
     }
 
     /** Every {@code NAME.diverged.N} of a name, also in its grace period. */
-    public static Stream<TopicImage> setAside(ClusterImage image, String name) {
+    private static Stream<TopicImage> setAside(ClusterImage image, String name) {
         return image.topics().values().stream()
                 .filter(topic -> topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER))
                 .filter(topic -> number(topic, name) > 0);

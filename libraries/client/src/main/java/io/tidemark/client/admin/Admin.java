@@ -24,6 +24,7 @@ import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SharePartitionActivity;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -79,6 +80,11 @@ public interface Admin extends AutoCloseable {
     /** The operations on this cluster's mirror links. They share this client's connections. */
     default MirrorAdmin mirrors() {
         throw new UnsupportedOperationException("this Admin does not support mirror links");
+    }
+
+    /** The rows of every erasure, with the retired ones and without their spans, oldest first. */
+    default List<Retraction> listErasures() {
+        throw new UnsupportedOperationException("this Admin cannot list erasures");
     }
 
     /** Deletes a topic. It can be restored, and its data stays on disk, until its {@code delete.grace.ms} has passed. */

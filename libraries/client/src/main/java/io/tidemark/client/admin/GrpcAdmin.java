@@ -43,10 +43,12 @@ import io.tidemark.v1.ElectLeadersResponse;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.HistoryPosition;
+import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SharePartitionActivity;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -56,6 +58,7 @@ import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,6 +101,19 @@ final class GrpcAdmin implements Admin {
     @Override
     public MirrorAdmin mirrors() {
         return new MirrorAdmin(calls, timeoutMs);
+    }
+
+    @Override
+    public List<Retraction> listErasures() {
+        OlderClusters.refuse(calls, timeoutMs, "list erasures");
+        ListRetractionsRequest all = ListRetractionsRequest.newBuilder()
+                .setWithRetired(true)
+                .setWithoutSpans(true)
+                .build();
+        return RetractionClient.list(calls, timeoutMs, all).getRetractionsList().stream()
+                .filter(Retraction::getErased)
+                .sorted(Comparator.comparingLong(Retraction::getTimeMs))
+                .toList();
     }
 
     @Override

@@ -88,10 +88,16 @@ public final class RetractionClient implements AutoCloseable {
     /** All pages in one response, with the lowest of their indices. */
     public ListRetractionsResponse list(ListRetractionsRequest request) {
         refuseOlderCluster("list retractions");
-        ListRetractionsResponse.Builder all = page(request).toBuilder();
+        return list(calls, timeoutMs, request);
+    }
+
+    static ListRetractionsResponse list(AnyNodeCalls calls, int timeoutMs, ListRetractionsRequest request) {
+        ListRetractionsResponse.Builder all = page(calls, timeoutMs, request).toBuilder();
         while (!all.getNextPage().isEmpty()) {
-            ListRetractionsResponse next =
-                    page(request.toBuilder().setPage(all.getNextPage()).build());
+            ListRetractionsResponse next = page(
+                    calls,
+                    timeoutMs,
+                    request.toBuilder().setPage(all.getNextPage()).build());
             all.addAllRetractions(next.getRetractionsList())
                     .setNextPage(next.getNextPage())
                     .setMetadataIndex(Math.min(all.getMetadataIndex(), next.getMetadataIndex()));
@@ -99,7 +105,7 @@ public final class RetractionClient implements AutoCloseable {
         return all.build();
     }
 
-    private ListRetractionsResponse page(ListRetractionsRequest request) {
+    private static ListRetractionsResponse page(AnyNodeCalls calls, int timeoutMs, ListRetractionsRequest request) {
         ListRetractionsResponse response = calls.ask(
                         new Question<>(
                                 "list retractions",

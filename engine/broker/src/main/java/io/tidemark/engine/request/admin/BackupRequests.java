@@ -24,7 +24,6 @@ import io.tidemark.v1.RecordBackupsResponse;
 import io.tidemark.v1.Retraction;
 import io.tidemark.warning.Names;
 import io.tidemark.wire.ErasedCopies;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** Records and describes the last backup and restore drill of each topic. See {@link AdminRequests}. */
 public final class BackupRequests {
     private static final int STATUSES_MAX = 1_000;
-    private static final int PENDING_ERASURES_MAX = 100;
 
     private final AdminBackend backend;
 
@@ -108,17 +106,6 @@ public final class BackupRequests {
         }
     }
 
-    private static List<Long> pendingErasuresMs(ClusterImage image, BackupStatus status) {
-        List<Retraction> erasures = Erasures.of(image, Uuids.of(status.getTopicId()));
-        long confirmedMs = erasures.isEmpty() ? 0 : ErasedCopies.erasedUntilMs(status);
-        return erasures.stream()
-                .map(Retraction::getTimeMs)
-                .filter(timeMs -> timeMs > confirmedMs)
-                .sorted()
-                .limit(PENDING_ERASURES_MAX)
-                .toList();
-    }
-
     private static LongStream retractionTimes(ClusterImage image, BackupStatus status) {
         return Retractions.of(image, Uuids.of(status.getTopicId())).stream()
                 .filter(row -> !row.getReinstated())
@@ -139,10 +126,9 @@ public final class BackupRequests {
         return DescribeBackupsResponse.newBuilder()
                 .setSupported(!image.clusterId().isEmpty())
                 .addAllStatuses(image.rows(BackupCommands.TABLE).values().stream()
-                        .map(status -> status.toBuilder()
+                        .map(status -> Erasures.withOldSource(image, Uuids.of(status.getTopicId()), status).toBuilder()
                                 .setRetractedMs(
                                         retractionTimes(image, status).max().orElse(0))
-                                .addAllPendingErasuresMs(pendingErasuresMs(image, status))
                                 .build())
                         .toList())
                 .setWallTimeMs(backend.snapshot().get().wallMs())

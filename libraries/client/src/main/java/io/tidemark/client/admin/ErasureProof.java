@@ -1,27 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.repair;
+package io.tidemark.client.admin;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.client.admin.Admin;
-import io.tidemark.client.admin.RetractionClient;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ErasedCopy;
-import io.tidemark.v1.ListRetractionsRequest;
-import io.tidemark.v1.MirrorDescription;
-import io.tidemark.v1.MirrorLink;
-import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
-import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ErasureCoverage;
+import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.TopicStates;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +24,16 @@ import java.util.stream.Stream;
 
 /** The state of a cluster's erasures in every copy that it knows. */
 public final class ErasureProof {
-    static final String DELETED =
+    /** Is in the id of the rows for an erasure's dead letters. */
+    public static final String LETTERS = "-letters";
+
+    /** What follows the name of a deleted copy. */
+    public static final String DELETED =
             "may have the records until its purge; purge it, or undelete it and repeat the erasure";
 
     private static final String SET_ASIDE =
             "this topic was set aside, so that cluster no longer copies it; dismiss it once"
                     + " 'tidemark topic erasures' lists this erasure as clean there";
-    private static final String SOURCE = "source-";
     private static final String TOPIC = "topic-";
     private static final String DISMISSED = "dismissed";
     private static final String CLEAN = "clean";
@@ -49,11 +45,7 @@ public final class ErasureProof {
     private final List<TopicListing> deleted;
     private final List<BrokerDescription> brokers;
     private final List<Retraction> rows;
-    private final List<MirrorDescription> links;
-    /** By the id of an erasure, the topics that have it. */
-    private final Map<String, Set<ByteString>> erasedIn;
-    /** By the id of a topic with erasures, its live and deleted copies in this cluster. */
-    private final Map<ByteString, List<TopicDescription>> related = new HashMap<>();
+    private final ErasureCoverage coverage;
 
     /** One erasure in one topic. */
     public record Erasure(
@@ -76,63 +68,31 @@ public final class ErasureProof {
         }
     }
 
-    /** Asks the cluster. A row that is listed after the statuses can only look less advanced than it is. */
-    public ErasureProof(Admin admin, RetractionClient retractions) {
-        // This empty change returns once the node is up to date, so that it lists every erasure.
-        admin.alterTopics(List.of());
+    /** A row that is listed after the statuses can only look less advanced than it is. */
+    private ErasureProof(Admin admin) {
         statuses = admin.describeBackups().getStatusesList().stream()
                 .collect(Collectors.toMap(BackupStatus::getTopicId, status -> status));
-        rows = list(retractions);
-        links = rows.isEmpty() ? List.of() : admin.mirrors().list();
-        erasedIn = rows.stream()
-                .collect(Collectors.groupingBy(
-                        RetractedSpans::idOf, Collectors.mapping(Retraction::getTopicId, Collectors.toSet())));
-        admin.listTopics().forEach(topic -> live.put(topic.getTopicId(), RelatedTopics.describe(topic)));
+        rows = admin.listErasures();
+        RelatedTopics.describe(admin.listTopics()).forEach(topic -> live.put(topic.getTopicId(), topic));
         deleted = admin.listDeletedTopics();
         brokers = admin.describeCluster().getBrokersList();
-        List<TopicDescription> all = List.copyOf(live.values());
-        // Only an erasure's first row has the origins of its topic.
-        rows.stream()
-                .sorted(Comparator.comparing(row -> !row.hasSearch()))
-                .forEach(row -> related.computeIfAbsent(row.getTopicId(), id -> relatedTo(all, row)));
+        coverage = new ErasureCoverage(List.copyOf(live.values()), RelatedTopics.describe(deleted), rows);
     }
 
-    /** Every erasure's rows, without their spans, oldest first. */
-    static List<Retraction> list(RetractionClient retractions) {
-        return retractions
-                .list(ListRetractionsRequest.newBuilder()
-                        .setWithRetired(true)
-                        .setWithoutSpans(true)
-                        .build())
-                .getRetractionsList()
-                .stream()
-                .filter(Retraction::getErased)
-                .sorted(Comparator.comparingLong(Retraction::getTimeMs))
-                .toList();
+    /** Asks the cluster, which needs its quorum. */
+    public static ErasureProof of(Admin admin) {
+        // This empty change returns once the node is up to date, so that it lists every erasure.
+        admin.alterTopics(List.of());
+        return new ErasureProof(admin);
     }
 
-    private List<TopicDescription> relatedTo(List<TopicDescription> all, Retraction row) {
-        // The name of a topic that is gone may be that of a later one.
-        TopicDescription own = live.getOrDefault(
-                row.getTopicId(),
-                TopicDescription.newBuilder()
-                        .setTopicId(row.getTopicId())
-                        .setStatus(TopicStatus.newBuilder()
-                                .addAllAncestorIds(row.getSearch().getOriginIdsList()))
-                        .build());
-        return Stream.concat(RelatedTopics.of(all, row).stream(), RelatedTopics.deleted(deleted, List.of(own)).stream())
-                .toList();
-    }
-
-    /** The copies in this cluster that lack the row's erasure. */
-    private Stream<TopicDescription> lacking(Retraction row) {
-        Set<ByteString> done = erasedIn.getOrDefault(RetractedSpans.idOf(row), Set.of());
-        return related.getOrDefault(row.getTopicId(), List.of()).stream()
-                .filter(topic -> !done.contains(topic.getTopicId()));
+    /** Needs no quorum, but may lack the latest erasures. */
+    public static ErasureProof possiblyStale(Admin admin) {
+        return new ErasureProof(admin);
     }
 
     /** What follows the name of a copy that an erasure has not searched. */
-    static String unsearched(TopicDescription copy, String erasureId) {
+    public static String unsearched(TopicDescription copy, String erasureId) {
         return "is a copy that may have the records; "
                 + (TopicStates.isCopy(copy.getStatus().getState())
                         ? "it takes its erasures from its original, so erase them there, and then run"
@@ -166,14 +126,14 @@ public final class ErasureProof {
                 rows.stream().filter(row -> row.getTopic().equals(topic)).toList();
         Set<String> ids = own.stream().map(RetractedSpans::idOf).collect(Collectors.toSet());
         Set<ByteString> copies = own.stream()
-                .flatMap(row -> related.getOrDefault(row.getTopicId(), List.of()).stream())
+                .flatMap(row -> coverage.related(row).stream())
                 .map(TopicDescription::getTopicId)
                 .collect(Collectors.toSet());
         return rows.stream()
                 .filter(row -> topic.isEmpty()
                         || row.getTopic().equals(topic)
                         || (ids.contains(RetractedSpans.idOf(row))
-                                && (row.getId().contains(ErasurePlan.LETTERS) || copies.contains(row.getTopicId()))))
+                                && (row.getId().contains(LETTERS) || copies.contains(row.getTopicId()))))
                 .filter(row -> !copies(row).isEmpty())
                 .toList();
     }
@@ -192,9 +152,9 @@ public final class ErasureProof {
         return rows(topic).stream()
                 .filter(row ->
                         copies(row).stream().anyMatch(copy -> copy.name.equals(name) && copy.state.equals(PENDING)))
-                .map(row -> lacking(row)
+                .map(row -> coverage.lacking(row)
                         .filter(copy -> live.containsKey(copy.getTopicId()) && name.equals(TOPIC + copy.getName()))
-                        .map(copy -> dismissal(copy.getTopicId(), vouched(row)))
+                        .map(copy -> dismissal(copy.getTopicId(), ErasedCopies.vouched(row)))
                         .findAny()
                         .orElse(dismissal(row.getTopicId(), name)))
                 .distinct()
@@ -208,10 +168,6 @@ public final class ErasureProof {
                 .build();
     }
 
-    private static String vouched(Retraction row) {
-        return ErasedCopies.VOUCHED + RetractedSpans.idOf(row);
-    }
-
     /** The reports that lift the rate limit of the pending replicas and standbys. */
     public List<BackupStatus> hurries(String topic) {
         return rows(topic).stream()
@@ -223,7 +179,7 @@ public final class ErasureProof {
     }
 
     private List<Copy> copies(Retraction row) {
-        return Stream.concat(reporting(row).stream(), lacking(row).map(topic -> otherTopic(row, topic)))
+        return Stream.concat(reporting(row).stream(), coverage.lacking(row).map(topic -> otherTopic(row, topic)))
                 .toList();
     }
 
@@ -232,7 +188,7 @@ public final class ErasureProof {
             return new Copy("deleted-" + topic.getName(), PENDING, "it " + DELETED);
         }
         BackupStatus status = statuses.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
-        return ErasedCopies.named(status, vouched(row)).getDismissed()
+        return ErasedCopies.named(status, ErasedCopies.vouched(row)).getDismissed()
                 ? new Copy(TOPIC + topic.getName(), DISMISSED, "")
                 : new Copy(TOPIC + topic.getName(), PENDING, "it " + unsearched(topic, RetractedSpans.idOf(row)));
     }
@@ -260,31 +216,15 @@ public final class ErasureProof {
                 copies.add(new Copy(copy.getName(), copy.getDismissed() ? DISMISSED : PENDING, reason(row, copy)));
             }
         }
-        links.stream()
-                .filter(each -> each.getTopicsList().contains(row.getTopic()))
-                .map(MirrorDescription::getLink)
-                .filter(link -> isUnreportedSource(link, status))
-                .forEach(link -> copies.add(new Copy(
-                        SOURCE + link.getSpec().getName(),
-                        PENDING,
-                        "the old source may have the records, and does not mirror this cluster yet; run 'tidemark mirror"
-                                + " failback', or dismiss it if it is gone or you have erased them there")));
         return copies;
-    }
-
-    /** Whether this cluster has taken over from a source that is neither dismissed nor one of its standbys. */
-    private static boolean isUnreportedSource(MirrorLink link, BackupStatus status) {
-        return link.getPhase() != MirrorPhase.MIRROR_PHASE_MIRRORING
-                && link.getPhase() != MirrorPhase.MIRROR_PHASE_DRAINING
-                && ErasedCopies.of(status).stream()
-                        .map(ErasedCopy::getName)
-                        .noneMatch(name -> name.equals(SOURCE + link.getSpec().getName())
-                                || name.startsWith(ErasedCopies.STANDBY + link.getSourceClusterId() + "/"));
     }
 
     private static String reason(Retraction row, ErasedCopy copy) {
         if (!copy.getReason().isEmpty()) {
             return copy.getReason();
+        } else if (copy.getName().startsWith(ErasedCopies.SOURCE)) {
+            return "the old source may have the records, and does not mirror this cluster yet; run 'tidemark mirror"
+                    + " failback', or dismiss it if it is gone or you have erased them there";
         } else if (copy.getName().startsWith(ErasedCopies.BACKUP)) {
             return "it needs a backup, and then 'tidemark backup prune --record'";
         }
