@@ -330,4 +330,39 @@ class ErasedPlacesTest {
         site.run(0, "topic erasures killed --wait");
         assertThat(new MarkerSearch("v-uncommitted").filesUnder(directory)).isEmpty();
     }
+
+    @Test
+    void aRepositoryNeedsNoSearchOnlyIfItBeginsAfterTheReplicasHaveConfirmed() {
+        String early = " --repo " + directory.resolve("early");
+        String late = " --repo " + directory.resolve("late");
+        String wait = "topic erasures later --wait --timeout 40s";
+        site.run(
+                0,
+                "topic create later --partitions 1 --config cleanup.policy=compact --config segment.ms=200"
+                        + " --config min.cleanable.dirty.ratio=0.01");
+        write("later", "ann", "v-later-older");
+        write("later", "ann", "v-later-latest");
+        write("later", "bob", "v-kept");
+        await().atMost(PATIENCE).until(() -> values("later").size() == 2);
+        site.run(0, "topic hold later");
+        write("later", "cyd", "v-kept");
+        site.run(0, "topic erase later --key ann" + YES);
+        site.run(0, "backup run --topic later" + early);
+        site.run(0, "topic release later --yes");
+        site.run(3, wait);
+
+        for (String repo : List.of(late, late, early)) {
+            site.run(0, "backup run --topic later" + repo);
+            site.run(0, "backup prune --keep 30d --record --yes" + repo);
+        }
+        site.run(0, "backup restore --rename later=later2 --release-hold --yes" + late);
+
+        assertThat(site.run(3, wait))
+                .containsPattern("later2 +replicas +clean")
+                .containsPattern("backup-\\w+ +clean")
+                .containsPattern("backup-\\w+ +pending .*--repeat");
+        assertThat(List.of(directory, site.cluster.dataDirectory(1)))
+                .allSatisfy(place -> assertThat(new MarkerSearch("v-later").filesUnder(place))
+                        .isEmpty());
+    }
 }

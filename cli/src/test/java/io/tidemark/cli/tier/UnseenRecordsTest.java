@@ -491,36 +491,4 @@ class UnseenRecordsTest {
             assertThat(site.read("t")).hasSize(8);
         }
     }
-
-    @Test
-    void aRepositoryNeedsNoSearchOnlyIfItBeginsAfterTheReplicasHaveConfirmed() {
-        String early = " --repo " + directory.resolve("early");
-        String late = " --repo " + directory.resolve("late");
-        try (Site site = new Site(null)) {
-            site.run(0, COMPACTED);
-            write(site, "t", "ann", "v-secret");
-            write(site, "t", "ann", "v-latest");
-            write(site, "t", "bob", "v-kept");
-            compactTo(site, 2);
-            site.run(0, "topic hold t");
-            write(site, "t", "cyd", "v-kept");
-            String id = erase(site, "--key ann");
-            site.run(0, "backup run --topic t" + early);
-            site.run(0, "topic release t --yes");
-            site.run(3, WAIT);
-
-            for (String repo : List.of(late, late, early)) {
-                site.run(0, "backup run --topic t" + repo);
-                site.run(0, "backup prune --keep 30d --record --yes" + repo);
-            }
-            site.run(0, "backup restore --rename t=copy --release-hold --yes" + late);
-
-            assertThat(site.run(3, WAIT))
-                    .containsPattern("copy +replicas +clean")
-                    .containsPattern("backup-\\w+ +clean")
-                    .containsPattern("backup-\\w+ +pending .*--repeat " + listed(id));
-            assertThat(SECRET.filesUnder(directory)).isEmpty();
-            assertGone(site);
-        }
-    }
 }
