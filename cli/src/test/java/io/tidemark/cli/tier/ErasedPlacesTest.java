@@ -348,6 +348,7 @@ class ErasedPlacesTest {
         write("later", "cyd", "v-kept");
         site.run(0, "topic erase later --key ann" + YES);
         site.run(0, "backup run --topic later" + early);
+        Site.eventually(() -> assertThat(site.run(3, "topic erasures later")).contains("topic release later"));
         site.run(0, "topic release later --yes");
         site.run(3, wait);
 

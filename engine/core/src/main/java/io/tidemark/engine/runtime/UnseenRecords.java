@@ -143,6 +143,9 @@ final class UnseenRecords {
         long expiryOffset = work.searches().max(host.key.partition(), SearchedPartition::getExpiredEndOffset);
         if (isCompacted && expiredEndOffset >= expiryOffset) {
             return "";
+        } else if (!isCompacted && work.searches().topic.status().getCleanupHeld()) {
+            return "it must be compacted, which the topic's cleanup hold prevents; run 'tidemark topic release "
+                    + work.searches().topic.name() + "', or purge the topic";
         } else if (nowMs >= compactMs && state.highWatermark() >= targetOffset) {
             compactMs = nowMs + ReplicaErasure.RETRY_MS;
             compaction.accept(host);
@@ -155,7 +158,7 @@ final class UnseenRecords {
                 ? "its tombstones below offset " + expiryOffset
                         + " wait for delete.retention.ms, and the search has not seen them"
                 : "it is being compacted up to offset " + targetOffset
-                        + ", unless min.compaction.lag.ms, an open transaction or a cleanup hold delays that";
+                        + ", unless min.compaction.lag.ms or an open transaction delays that";
     }
 
     private void scan(PartitionHost host, ErasableLog files, long offset) {
