@@ -11,6 +11,7 @@ import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.diagnostics.Finding;
 import io.tidemark.diagnostics.FindingCode;
 import io.tidemark.diagnostics.Resource;
+import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import java.lang.reflect.Proxy;
@@ -209,6 +210,23 @@ class ErasedNamesTest {
 
             assertThat(overdue(standby, Duration.ofDays(3))).contains(Resource.topic("t"));
             assertThat(standby.run(0, WAIT + " t --yes --dismiss " + source)).contains("dismissed");
+        }
+    }
+
+    @Test
+    void aReplicaThatWasRemovedWhileItsBrokerWasDownIsGoneBeforeTheConfirmation() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            create(site, "t");
+            write(site, "t", "ann", "v-secret");
+            Site.eventually(() ->
+                    assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isNotEmpty());
+            site.cluster.stop(3);
+            site.run(0, "partition reassign t 0 --replicas 1,2");
+            site.run("topic erase t --key ann" + YES);
+            site.cluster.start(3);
+
+            assertThat(site.run(0, WAIT)).containsPattern("replicas +clean");
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isEmpty();
         }
     }
 

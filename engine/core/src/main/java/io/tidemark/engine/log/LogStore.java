@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /** Opens the logs of one data directory. Different partitions may be opened from different threads at the same time. */
 public interface LogStore extends AutoCloseable {
@@ -105,9 +106,9 @@ public interface LogStore extends AutoCloseable {
 
     /**
      * Deletes the files of a topic that were quarantined up to a time, in epoch milliseconds. Returns the name of one that may still have
-     * its records, but belongs to no open log; empty if there is none.
+     * its records, but belongs to no open log of an assigned partition; empty if there is none.
      */
-    default String deleteRemnants(UUID topicId, long untilMs) throws IOException {
+    default String deleteRemnants(UUID topicId, long untilMs, IntPredicate isAssigned) throws IOException {
         return "";
     }
 }

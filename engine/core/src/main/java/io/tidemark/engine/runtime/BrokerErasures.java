@@ -155,7 +155,11 @@ final class BrokerErasures {
 
     private String otherFiles(UUID topicId, ReplicaErasure.Work work) {
         try {
-            String left = store.deleteRemnants(topicId, Erasures.lastMs(work.rows()));
+            // A start opens every stored log, also that of a replica which was removed meanwhile.
+            String left = store.deleteRemnants(
+                    topicId,
+                    Erasures.lastMs(work.rows()),
+                    partition -> replicas.containsKey(new PartitionKey(topicId, partition)));
             if (!left.isEmpty()) {
                 return left
                         + " may have the records. A removed replica goes by itself; delete a quarantined file once its"

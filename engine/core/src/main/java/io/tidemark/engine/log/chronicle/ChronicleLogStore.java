@@ -39,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -366,11 +367,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
-    public String deleteRemnants(UUID topicId, long untilMs) throws IOException {
+    public String deleteRemnants(UUID topicId, long untilMs, IntPredicate isAssigned) throws IOException {
         return Remnants.delete(directory, topicId, untilMs, partition -> {
             Opening opening = open.get(new LogIdentity(topicId, partition));
             ChronicleLog log = opening == null ? null : opening.log;
-            return log != null && !log.repair().mayHaveGaps();
+            return isAssigned.test(partition) && log != null && !log.repair().mayHaveGaps();
         });
     }
 

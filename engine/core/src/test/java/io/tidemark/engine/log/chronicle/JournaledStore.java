@@ -241,7 +241,7 @@ final class JournaledStore {
     }
 
     String deleteRemnants(long untilMs) throws IOException {
-        return store.deleteRemnants(LogFiles.IDENTITY.topicId(), untilMs);
+        return store.deleteRemnants(LogFiles.IDENTITY.topicId(), untilMs, partition -> true);
     }
 
     void kill() throws IOException {
