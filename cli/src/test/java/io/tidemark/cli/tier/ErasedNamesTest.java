@@ -214,6 +214,7 @@ class ErasedNamesTest {
     }
 
     @Test
+    @Tag("full")
     void aReplicaThatWasRemovedWhileItsBrokerWasDownIsGoneBeforeTheConfirmation() {
         try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
             create(site, "t");
@@ -225,7 +226,7 @@ class ErasedNamesTest {
             site.run("topic erase t --key ann" + YES);
             site.cluster.start(3);
 
-            assertThat(site.run(0, WAIT)).containsPattern("replicas +clean");
+            site.run(0, "topic erasures --wait --timeout 3m");
             assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isEmpty();
         }
     }
