@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -291,5 +292,78 @@ class ErasedPlacesTest {
             assertThat(new MarkerSearch("v-set-aside").filesUnder(standby.cluster.dataDirectory(1)))
                     .isEmpty();
         }
+    }
+
+    @Test
+    void theFilesOfInterruptedWritesLeaveTheRepositoryAndTheTier() throws IOException {
+        String repo = " --repo " + directory;
+        site.run(0, "topic create torn --partitions 1" + Site.TIERED);
+        write("torn", "ann", "v-torn");
+        site.run(0, "backup run --topic torn" + repo);
+        for (Path store : List.of(directory, tier)) {
+            Files.writeString(store.resolve(".tmp").resolve(UUID.randomUUID().toString()), "v-torn");
+        }
+
+        site.run(0, "topic erase torn --key ann" + YES + repo);
+        site.run(0, "topic erasures torn --wait");
+
+        assertThat(List.of(directory, tier))
+                .allSatisfy(store ->
+                        assertThat(new MarkerSearch("v-torn").filesUnder(store)).isEmpty());
+    }
+
+    @Test
+    void aRepositoryIsPendingWhileAnInterruptedBackupHasUncommittedPacks() throws IOException {
+        String repo = " --repo " + directory;
+        site.run(0, "topic create killed --partitions 1");
+        write("killed", "ann", "v-uncommitted");
+        site.run(0, "backup run --topic killed" + repo);
+        Path pack = files(directory, "/packs/").iterator().next();
+        Files.writeString(pack.resolveSibling("999"), "v-uncommitted");
+        String erase = "topic erase killed --key ann" + YES + repo;
+
+        String output = site.run(3, erase);
+
+        assertThat(site.run(3, "topic erasures killed --wait")).contains("uncommitted packs");
+        site.run(0, "backup run --topic killed" + repo);
+        site.run(0, erase + Site.repeat(output));
+        site.run(0, "topic erasures killed --wait");
+        assertThat(new MarkerSearch("v-uncommitted").filesUnder(directory)).isEmpty();
+    }
+
+    @Test
+    void aRepositoryNeedsNoSearchOnlyIfItBeginsAfterTheReplicasHaveConfirmed() {
+        String early = " --repo " + directory.resolve("early");
+        String late = " --repo " + directory.resolve("late");
+        String wait = "topic erasures later --wait --timeout 40s";
+        site.run(
+                0,
+                "topic create later --partitions 1 --config cleanup.policy=compact --config segment.ms=200"
+                        + " --config min.cleanable.dirty.ratio=0.01");
+        write("later", "ann", "v-later-older");
+        write("later", "ann", "v-later-latest");
+        write("later", "bob", "v-kept");
+        await().atMost(PATIENCE).until(() -> values("later").size() == 2);
+        site.run(0, "topic hold later");
+        write("later", "cyd", "v-kept");
+        site.run(0, "topic erase later --key ann" + YES);
+        site.run(0, "backup run --topic later" + early);
+        Site.eventually(() -> assertThat(site.run(3, "topic erasures later")).contains("topic release later"));
+        site.run(0, "topic release later --yes");
+        site.run(3, wait);
+
+        for (String repo : List.of(late, late, early)) {
+            site.run(0, "backup run --topic later" + repo);
+            site.run(0, "backup prune --keep 30d --record --yes" + repo);
+        }
+        site.run(0, "backup restore --rename later=later2 --release-hold --yes" + late);
+
+        assertThat(site.run(3, wait))
+                .containsPattern("later2 +replicas +clean")
+                .containsPattern("backup-\\w+ +clean")
+                .containsPattern("backup-\\w+ +pending .*--repeat");
+        assertThat(List.of(directory, site.cluster.dataDirectory(1)))
+                .allSatisfy(place -> assertThat(new MarkerSearch("v-later").filesUnder(place))
+                        .isEmpty());
     }
 }
