@@ -85,6 +85,12 @@ record Services(Machine machine, Terminal terminal) {
         }
     }
 
+    /** The archive, its class archives, the links and the owners were written without an fsync, but the next boot needs them. */
+    private void sync(NodeConfig config) throws IOException {
+        String data = config.dataDirectory().toString();
+        machine.require("sync", "-f", "/opt/tidemark/", "/opt", HostFiles.ETC, HostFiles.UNITS, data);
+    }
+
     /** @param written the files that this installation has changed */
     void enable(boolean hasBackup, boolean starts, List<String> written, NodeConfig config)
             throws IOException, InterruptedException {
@@ -92,6 +98,7 @@ record Services(Machine machine, Terminal terminal) {
                 ? Stream.concat(Stream.of(NODE, BACKUP), TIMERS.stream()).toList()
                 : List.of(NODE);
         if (!hasSystemd()) {
+            sync(config);
             terminal.warn(
                     "nothing was started, because this host lacks systemd; run the ExecStart lines of the units in "
                             + HostFiles.UNITS + " under your own supervisor");
@@ -103,6 +110,7 @@ record Services(Machine machine, Terminal terminal) {
         for (String unit : units) {
             machine.require("systemctl", "enable", unit);
         }
+        sync(config);
         if (isActive(NODE) && (written.contains(HostFiles.CONFIG) || written.contains(HostFiles.UNITS + NODE))) {
             terminal.warn("the node still runs with its old settings; run 'tidemark broker can-stop " + config.nodeId()
                     + "', and then 'systemctl restart tidemark', on one host at a time");

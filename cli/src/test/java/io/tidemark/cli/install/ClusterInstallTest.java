@@ -175,6 +175,17 @@ class ClusterInstallTest {
     }
 
     @Test
+    void theArchiveAndTheSettingsAreOnDiskBeforeTheNodeStarts() {
+        install("");
+
+        assertThat(host.commands)
+                .containsSubsequence(
+                        "systemctl enable tidemark.service",
+                        "sync -f /opt/tidemark/ /opt /etc/tidemark/ /etc/systemd/system/ /var/lib/tidemark",
+                        "systemctl start tidemark.service");
+    }
+
+    @Test
     void aBackupThatAwaitsTheOtherHostsIsNotReportedAsRunning() {
         host.hasPeers = false;
         host.backupProblem = "the backup has not committed yet";
