@@ -55,11 +55,17 @@ final class BackupRestoreAcls implements Callable<Integer> {
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 Admin admin = session.clients().admin(common.clientConfig())) {
             Repository repository = snapshot.open(store);
+            // A backup writes its first snapshot once the cluster has an ACL.
+            if (repository.acls().isEmpty() && toTime == null) {
+                AclReport.print(session.terminal(), common.output(), List.of());
+                session.terminal().warn("The repository has no ACLs, so there are none to add.");
+                return ExitCode.OK;
+            }
             AclSnapshot saved = repository
                     .acls()
                     .at(time.timeMs())
-                    .orElseThrow(() -> CommandException.failed(
-                            "the repository has no ACLs" + (toTime == null ? "" : " from " + toTime + " or earlier")));
+                    .orElseThrow(
+                            () -> CommandException.failed("the repository has no ACLs from " + toTime + " or earlier"));
             Set<Acl> present = new HashSet<>(admin.security().describeAcls());
             List<Acl> missing =
                     saved.acls().stream().filter(acl -> !present.contains(acl)).toList();

@@ -62,6 +62,7 @@ class RestoreCommandsTest {
                             .out())
                     .containsSubsequence("lastRestorableMs", "findings", "FILTER_MATCHES_NOTHING", "error", "debts");
             run(0, "backup run --repo %repo");
+            assertThat(run(0, "backup restore-acls --repo %repo --yes").err()).contains("has no ACLs");
 
             assertThat(run(3, "drill restore --repo %repo --max-recovery-time 0")
                             .out())
