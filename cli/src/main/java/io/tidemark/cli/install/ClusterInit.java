@@ -165,7 +165,7 @@ public final class ClusterInit implements Callable<Integer> {
                     "with one voter, the cluster does not survive the loss of a host; start with three hosts for that");
         } else if (plan.voters().size() == 2) {
             terminal.warn(
-                    "with two voters, the cluster does not survive the loss of either; add a third to the quorum");
+                    "with two voters, the cluster does not survive the loss of either; add a third with --add-host");
         } else if (plan.voters().stream().map(Host::rack).distinct().count()
                 < plan.voters().size()) {
             terminal.warn(
@@ -196,6 +196,12 @@ public final class ClusterInit implements Callable<Integer> {
             terminal.warn(
                     "the voters have changed: install the new bundle on every host, and restart one node at a time");
         }
+        plan.voters().stream()
+                .filter(voter -> before.hosts().stream().noneMatch(host -> host.nodeId() == voter.nodeId()))
+                .forEach(
+                        voter -> terminal.warn(voter.name() + " joins a running quorum only when you add it: install it"
+                                + " first, and run 'tidemark quorum add " + voter.name() + ":" + HostFiles.CLIENT_PORT
+                                + " --profile " + name + "' before those restarts"));
     }
 
     private void print(ClusterPlan plan, ProfileFiles files, boolean isNew) {

@@ -114,16 +114,23 @@ record ClusterPlan(String clusterId, List<Host> hosts, Backup backup, Map<String
         return hosts.stream().anyMatch(host -> host.name().equals(name));
     }
 
-    /** The hosts, followed by those that are new as brokers. Their ids are above all others, and not {@code isTaken}. */
+    /**
+     * The hosts, followed by those that are new. Their ids are above all others, and not {@code isTaken}. If a removal has left two
+     * voters, one of them votes, preferably in a third rack.
+     */
     List<Host> hostsWith(List<Host> added, IntPredicate isTaken) {
         List<Host> all = new ArrayList<>(hosts);
         int id = hosts.stream().mapToInt(Host::nodeId).max().orElse(0);
+        List<String> votingRacks = voters().stream().map(Host::rack).toList();
+        Optional<Host> voter = added.stream()
+                .filter(host -> votingRacks.size() == VOTERS - 1 && !has(host))
+                .min(Comparator.comparing(host -> votingRacks.contains(host.rack())));
         for (Host host : added) {
             if (!has(host)) {
                 do {
                     id++;
                 } while (isTaken.test(id));
-                all.add(host.asNode(id, false));
+                all.add(host.asNode(id, voter.equals(Optional.of(host))));
             }
         }
         return all;

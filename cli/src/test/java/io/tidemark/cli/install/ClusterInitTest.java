@@ -135,6 +135,18 @@ class ClusterInitTest {
         assertThat(files("four").get(HostFiles.CONFIG)).contains("voters=2@two:9093:9092,3@three:9093:9092\n");
     }
 
+    @Test
+    void aLaterHostTakesTheVoteThatARemovalLeftVacant() throws IOException {
+        admin.init("--host one=a,two=b,three=c,four=a --repo /mnt/b");
+        admin.init("--remove-host three");
+
+        assertThat(admin.init("--add-host five=b,six=c").err())
+                .contains("tidemark quorum add six:9092 --profile prod")
+                .doesNotContain("two voters");
+        assertThat(files("five").get(HostFiles.CONFIG))
+                .contains("voters=1@one:9093:9092,2@two:9093:9092,6@six:9093:9092\n");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "GOOGLE_APPLICATION_CREDENTIALS, '{\"private_key\": \"k\"}', '{\"credential_source\": {}}'",
