@@ -61,6 +61,8 @@ class VariablesTest {
             KAFKA_BROKER_RACK=${STRIMZI_RACK_ID}                   | do not expand
             KAFKA_BROKER_RACK=$(NODE_ZONE)                         | do not expand
             KAFKA_BROKER_RACK=$NODE_ZONE                           | do not expand
+            KAFKA_BROKER_RACK=alog.retention.hours=-1              | log.retention.hours
+            KAFKA_BROKER_RACK=anum.partitions=hidden               | a line of its own
             """)
     void aProtectionThatWouldBeMissingStopsTheNode(String variable, String advice) {
         assertThatThrownBy(() -> load(variable))

@@ -7,12 +7,15 @@ import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Merges a node's file, environment and overrides, and reports all their problems together. */
@@ -136,6 +139,12 @@ public final class ConfigSources {
                     + " expand; write the value itself, or set it in a variable that starts with TIDEMARK_");
             return value;
         }
+        Optional<String> joined = settingWithin(name, value);
+        if (joined.isPresent()) {
+            problems.add(origins.get(name) + ": the value of " + name + " contains the setting " + joined.get()
+                    + ", which would have no effect; give that setting a line of its own");
+            return value;
+        }
         if (!name.startsWith(ListenerOverrides.PREFIX)) {
             ConfigKey.ALL
                     .problems(Map.of(name, value))
@@ -153,6 +162,16 @@ public final class ConfigSources {
             problems.add(origins.get(name) + ": " + invalid.getMessage());
             return value;
         }
+    }
+
+    /** A line that is appended to a file without a final line break becomes part of the last value. */
+    private static Optional<String> settingWithin(String name, String value) {
+        // The options of a login module can be named like settings.
+        return name.endsWith(".jaas.config") || !value.contains("=")
+                ? Optional.empty()
+                : Stream.concat(ConfigKey.ALL.all().stream().map(Setting::name), KafkaDefaults.names().stream())
+                        .filter(known -> known.contains(".") && value.contains(known + "="))
+                        .max(Comparator.comparingInt(String::length));
     }
 
     private List<Setting<?>> missing() {
