@@ -235,6 +235,7 @@ public final class ClusterInit implements Callable<Integer> {
                         "A bundle contains keys. Copy it only to its own host, and run there, as root:",
                         "  /opt/tidemark-VERSION/tidemark cluster install HOST.zip",
                         "Then, as the super user 'admin':",
+                        "  tidemark topic create TOPIC --profile " + name,
                         "  tidemark doctor --profile " + name,
                         "  kafka-topics.sh --bootstrap-server " + plan.bootstrap() + " --command-config "
                                 + files.admin().kafka(),

@@ -37,7 +37,16 @@ record RecoveryCheckup(BackupCheckup backups, boolean hasMirrors, DescribeCluste
                 .map(TopicDescription::getName)
                 .toList();
         List<Finding> all = new ArrayList<>(findings);
-        if (!own.isEmpty() && own.stream().noneMatch(backups::isRecent)) {
+        boolean isAlone = !hasMirrors && topics.stream().noneMatch(RecoveryCheckup::isCopy);
+        if (own.isEmpty() && isAlone) {
+            if (!isLocal()) {
+                all.add(new Finding(
+                        FindingCode.CLUSTER_NOT_BACKED_UP,
+                        Resource.CLUSTER,
+                        "has no topic yet, so it cannot show whether a backup runs",
+                        "create a topic, and run this command again after a few seconds"));
+            }
+        } else if (!own.isEmpty() && own.stream().noneMatch(backups::isRecent)) {
             if (!isLocal()) {
                 all.add(new Finding(
                         FindingCode.CLUSTER_NOT_BACKED_UP,
@@ -52,16 +61,14 @@ record RecoveryCheckup(BackupCheckup backups, boolean hasMirrors, DescribeCluste
                     "has a continuous backup that has stopped reporting, so it may lack the new records of "
                             + Names.brief(stopped),
                     "read its log, as with 'journalctl -u tidemark-backup', and start it again"));
-        } else if (!hasMirrors
-                && topics.stream().noneMatch(RecoveryCheckup::isCopy)
-                && (!own.isEmpty() || !isLocal())) {
+        } else if (isAlone) {
             Set<Resource> covered = own.stream()
                     .filter(topic -> backups.isRecent(topic) && !SiteCheckup.isSetAside(topic))
                     .map(topic -> Resource.topic(topic.getName()))
                     .collect(Collectors.toSet());
             all.removeIf(finding ->
                     finding.code() == FindingCode.TOPIC_NOT_MIRRORED && covered.contains(finding.resource()));
-            all.add(notMirrored(own.isEmpty()));
+            all.add(notMirrored());
         }
         return all;
     }
@@ -70,12 +77,11 @@ record RecoveryCheckup(BackupCheckup backups, boolean hasMirrors, DescribeCluste
         return topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR;
     }
 
-    private static Finding notMirrored(boolean isEmpty) {
+    private static Finding notMirrored() {
         return new Finding(
                 FindingCode.CLUSTER_NOT_MIRRORED,
                 Resource.CLUSTER,
-                (isEmpty ? "has no topic yet, so it cannot show whether a backup runs. It has" : "has")
-                        + " no mirror: if it is lost, clients wait until a new cluster has restored a backup from elsewhere."
+                "has no mirror: if it is lost, clients wait until a new cluster has restored a backup from elsewhere."
                         + " With a mirror at a second site, they would continue there after a failover",
                 "to add one, run 'tidemark mirror create' on a cluster at that site");
     }

@@ -90,7 +90,8 @@ class RecoveryCheckupTest {
     }
 
     @Test
-    void anEmptyClusterSaysThatItCannotShowABackup() {
+    void anEmptyClusterDoesNotPassForBackedUp() {
+        assertThat(codes()).containsExactly(CLUSTER_NOT_BACKED_UP);
         assertThat(findings()).singleElement().asString().contains("cannot show whether a backup runs");
     }
 
