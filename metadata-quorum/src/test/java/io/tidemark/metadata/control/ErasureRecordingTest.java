@@ -129,7 +129,9 @@ class ErasureRecordingTest {
                     null,
                     null,
                     null,
-                    null));
+                    null,
+                    null,
+                    0));
         }
         reportClean(0, 1, 2);
         report("standby-west/dr", copy -> copy.setErasedUntilMs(Long.MAX_VALUE));
