@@ -4,6 +4,9 @@ package io.tidemark.cli.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.store.DirectoryStore;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
 import io.tidemark.client.Header;
@@ -21,6 +24,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -329,6 +334,26 @@ class ErasedPlacesTest {
         site.run(0, erase + Site.repeat(output));
         site.run(0, "topic erasures killed --wait");
         assertThat(new MarkerSearch("v-uncommitted").filesUnder(directory)).isEmpty();
+    }
+
+    @Test
+    void anErasureAwaitsTheNextCommitOfARunningBackup() {
+        site.run(0, "topic create followed --partitions 1");
+        BackupOptions options = BackupOptions.defaults().withTopics(Pattern.compile("followed"));
+        try (Backup backup = Backup.create(site.cluster.clientConfig(), new DirectoryStore(directory), options)) {
+            var running = CompletableFuture.supplyAsync(backup::follow, task -> new Thread(task).start());
+            try {
+                await().atMost(PATIENCE).until(() -> backup.status().lastRestorableMs() > 0);
+                write("followed", "ann", "v-followed");
+
+                site.run(0, "topic erase followed --key ann" + YES + " --repo " + directory);
+                site.run(0, "topic erasures followed --wait");
+            } finally {
+                backup.stop();
+                running.join();
+            }
+        }
+        assertThat(site.run(0, "consume followed --repo " + directory)).doesNotContain("v-followed");
     }
 
     @Test

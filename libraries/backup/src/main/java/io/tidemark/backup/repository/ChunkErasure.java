@@ -77,7 +77,10 @@ final class ChunkErasure {
                         erasures.values().stream().flatMap(List::stream).map(RetractedSpans::idOf),
                         Stream.of(selector.erasureId()))
                 .anyMatch(id -> !id.isEmpty() && !storedIds.contains(id));
-        this.hasUncommitted = isAheadOfBackup && new Sweep(snapshot).hasUncommittedPacks();
+        boolean mayHoldUnseen = topics.stream().anyMatch(topic -> erasures.getOrDefault(topic.id(), List.of()).stream()
+                .filter(row -> !storedIds.contains(RetractedSpans.idOf(row)))
+                .anyMatch(row -> RunningBackup.mayHoldUnseen(snapshot, topic, row)));
+        this.hasUncommitted = mayHoldUnseen || (isAheadOfBackup && new Sweep(snapshot).hasUncommittedPacks());
     }
 
     static String searchedKey(UUID topicId, String erasureId) {
@@ -231,7 +234,7 @@ final class ChunkErasure {
             return "the store has refused to delete replaced objects; prune again once their lock has ended";
         }
         return hasUncommitted
-                ? "a running or interrupted backup has uncommitted packs; run it, and then repeat this command with --repeat"
+                ? "a running or interrupted backup has uncommitted packs or records; run it, and then repeat this command with --repeat"
                 : "";
     }
 

@@ -131,6 +131,9 @@ public final class Prune {
 
     /** The same, with more records to erase. Erased records get no grace period. */
     public static Outcome run(Repository repository, long beforeMs, Duration grace, boolean merges, Selector selector) {
+        if (!selector.erasureId().isEmpty()) {
+            RunningBackup.awaitErasure(repository, selector.erasureId());
+        }
         RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.PRUNE, 0);
         try {
             return run(writer, beforeMs, grace, merges, selector);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.format.Author;
 import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.ModelLog;
 import io.tidemark.backup.model.ModelSource;
@@ -22,6 +23,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PruneTest {
     private final ObjectStore store = new MemoryStore();
@@ -160,5 +163,31 @@ class PruneTest {
                     .isNotEmpty()
                     .allSatisfy(erased -> assertThat(erased.reason()).contains("versions"));
         }
+    }
+
+    /** It can have read them before the cluster removed them, and commit them after the search. */
+    @ParameterizedTest
+    @CsvSource({"true,1000,0,false", "true,0,1000,false", "true,1,1,true", "false,1000,1000,true"})
+    void aSearchDoesNotCountWhileARunningBackupIsBehindRemovedRecords(
+            boolean isRunning, long startOffset, long compactedEndOffset, boolean counts) {
+        if (isRunning) {
+            RepositoryWriter.begin(Repository.open(store, null), Author.Role.BACKUP, 5_000);
+        }
+        Retraction.Builder row =
+                Retraction.newBuilder().setId("a").setErased(true).setTimeMs(1);
+        row.getSearchBuilder()
+                .addPartitionsBuilder()
+                .setStartOffset(startOffset)
+                .setCompactedEndOffset(compactedEndOffset);
+        Prune.Selector erasure = new Prune.Selector() {
+            @Override
+            public List<Retraction> erasures(TopicHistory topic) {
+                return List.of(row.build());
+            }
+        };
+
+        Prune.Outcome outcome = Prune.run(Repository.open(store, null), 0, Duration.ZERO, false, erasure);
+
+        assertThat(outcome.obstacle().isEmpty()).isEqualTo(counts);
     }
 }
