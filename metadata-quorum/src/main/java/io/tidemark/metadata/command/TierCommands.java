@@ -7,7 +7,7 @@ import io.tidemark.v1.CommitTier;
 import io.tidemark.v1.ForgetTiers;
 import io.tidemark.v1.TierIdentity;
 
-/** The commands that change {@link Tiers}. Their messages describe them. */
+/** The commands that change {@code Tiers}. Their messages describe them. */
 public final class TierCommands {
     private TierCommands() {}
 

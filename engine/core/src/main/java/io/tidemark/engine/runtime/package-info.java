@@ -3,7 +3,7 @@
  * Executes the effects of the pure replication, group and transaction cores: log I/O, fetches and controller requests.
  *
  * <p>The entry classes are {@link PartitionEngine}, which assembles the parts, {@link PartitionDirectory}, which finds
- * a partition's shard, {@link GroupHost} and {@code TransactionHost}.
+ * a partition's shard, {@code GroupHost} and {@code TransactionHost}.
  *
  * <ul>
  *   <li>Event loop: a {@link PartitionShard} takes inputs from its {@code Mailbox} and runs one {@link PartitionHost}
@@ -15,7 +15,7 @@
  *   <li>Failures: {@code LogFaults}, {@code FailureReports}, {@code DamagedReplicas} and {@code LogEndReports}.
  *   <li>Crash detection: {@link StopReport}, {@link CleanShutdownFile}, {@link RegisteredBoot}, {@link VolumeStamp} and
  *       {@link UntoldReport}.
- *   <li>Coordinators: {@code internal.coordinator}, {@link TransactionGrants} and {@link TransactionCaller}.
+ *   <li>Coordinators: {@code internal.coordinator}, {@code TransactionGrants} and {@code TransactionCaller}.
  * </ul>
  *
  * <p>A shard runs on one thread at a time: its {@code tidemark-shard} thread or, while that is parked, a network

@@ -50,7 +50,7 @@ public final class TierBlock {
         return batches(extent.getBaseOffset(), Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /** Selects batches as {@link PartitionLog#read} does. They are views of the block. */
+    /** Selects batches as {@code PartitionLog#read} does. They are views of the block. */
     public List<StampedBatch> batches(long offset, int maxBytes, long upperOffset) {
         List<StampedBatch> found = new ArrayList<>();
         ByteBuffer rest = batches.duplicate();

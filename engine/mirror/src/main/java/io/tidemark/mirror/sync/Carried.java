@@ -14,7 +14,7 @@ import java.util.HexFormat;
 import java.util.stream.Collectors;
 
 /**
- * The keys of {@link MirrorLink#getCarriedList}, which tells the copies of a link from what the target has of its own. They are
+ * The keys of {@code MirrorLink#getCarriedList}, which tells the copies of a link from what the target has of its own. They are
  * digests of names, never of a secret.
  */
 public final class Carried {

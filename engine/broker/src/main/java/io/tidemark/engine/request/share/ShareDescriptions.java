@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /** Describes the share groups in the partitions that this broker leads. Thread-safe and non-blocking. */
 public record ShareDescriptions(ShareRequests shares, DataPath path) {
-    /** Throws {@link RejectedRequestException} if the caller may not describe the group that it names. */
+    /** Throws {@code RejectedRequestException} if the caller may not describe the group that it names. */
     public CompletionStage<DescribeSharePartitionsResponse> describe(
             RequestContext context, DescribeSharePartitionsRequest request) {
         Authorizer authorizer = path.authorizer();

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 
-/** Batches of a cached block. Unlike a {@link HeapSlice} it lends nothing, so a slow reader never keeps a whole block alive. */
+/** Batches of a cached block. Unlike a {@code HeapSlice} it lends nothing, so a slow reader never keeps a whole block alive. */
 public record BlockSlice(List<StampedBatch> batches, long endOffset) implements LogSlice {
     @Override
     public List<ByteBuffer> buffers() {

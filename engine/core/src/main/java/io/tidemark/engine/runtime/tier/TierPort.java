@@ -9,7 +9,7 @@ import java.util.List;
 /** Where an extension connects a broker to its object store. Thread-safe. */
 public interface TierPort {
     /**
-     * Starts uploads, reads and deletions; at most once. The caller has found the marker of the cluster's {@link Tiers#id} in the
+     * Starts uploads, reads and deletions; at most once. The caller has found the marker of the cluster's {@code Tiers#id} in the
      * store. It closes the store after {@link #detach}.
      *
      * @param deleteDelayMs how long an object stays after the last root that lists it was replaced

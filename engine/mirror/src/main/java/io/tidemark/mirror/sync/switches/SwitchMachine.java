@@ -36,7 +36,7 @@ import java.util.Map;
  * after a switch  WATCH    SourceWatch      FAILED_OVER, if the source has lost its fence
  * </pre>
  *
- * <p>Every method throws {@link LinkException} if the attempt cannot continue.
+ * <p>Every method throws {@code LinkException} if the attempt cannot continue.
  */
 public final class SwitchMachine {
     /** The target's metadata and time at the last input. */
@@ -50,7 +50,7 @@ public final class SwitchMachine {
         this.wallMs = wallMs;
     }
 
-    /** Begins the switch that {@link SwitchDecision} has allowed for {@code link}. Without {@code executes}, it only checks. */
+    /** Begins the switch that {@code SwitchDecision} has allowed for {@code link}. Without {@code executes}, it only checks. */
     public Next<Done> start(MirrorLink link, ChangeMirror decided, boolean executes) {
         return new Starting(this, link, decided, executes).begin();
     }
