@@ -55,7 +55,7 @@ class InstallationTest {
             sandbox.run(
                     "tar -C \"$DISTRIBUTION\" --exclude ./cds --transform 's,^\\.,tidemark-0,' -cf - . | gzip -1 > tidemark-0.tar.gz");
             sandbox.run(step("--host ") + PATIENCE);
-            String asInManual = on(1, "cp " + PROFILE + "bundles/node1.*.zip .\n" + step("cluster install"));
+            String asInManual = on(1, "cp " + PROFILE + "bundles/node1.*.zip .\n" + step("cluster install node1"));
             sandbox.run(asInManual);
             sandbox.run(on(2, QUICK_INSTALL));
             sandbox.run(on(3, QUICK_INSTALL));
