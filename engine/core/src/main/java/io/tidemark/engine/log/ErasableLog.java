@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 public interface ErasableLog {
     /** What a pass has achieved. */
     enum Outcome {
-        /** No segment has the records, or any that a truncation has removed. */
+        /** No segment has the records, any that a truncation has removed, or bytes behind its last record. */
         CLEAN,
         /** The segment that takes appends has some. Repeat the pass after {@link #roll}. */
         NEEDS_ROLL,

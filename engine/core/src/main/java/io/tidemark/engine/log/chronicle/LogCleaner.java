@@ -16,6 +16,7 @@ import io.tidemark.engine.log.chronicle.files.SegmentFile;
 import io.tidemark.engine.log.chronicle.files.TailMarker;
 import io.tidemark.engine.log.chronicle.segment.LogView;
 import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentCheck;
 import io.tidemark.engine.log.chronicle.segment.SegmentCheckpoint;
 import io.tidemark.engine.log.chronicle.segment.SegmentCursor;
 import io.tidemark.engine.log.chronicle.segment.SegmentSpan;
@@ -100,7 +101,8 @@ final class LogCleaner {
                     (first, next) -> policy.mayMerge(first.retained(), next.retained())
                             && next.baseOffset() < compactor.mappedEndOffset(),
                     pace,
-                    view.cuts());
+                    view.cuts(),
+                    false);
             long[] sizes = place.parts().volume().isNearlyFull()
                     ? cleanSparingly(left.get(0), group, pass)
                     : clean(left, group, segmentBytes, pass);
@@ -202,17 +204,28 @@ final class LogCleaner {
         ByteBuffer apply(ByteBuffer batch, long stamp) throws IOException;
     }
 
-    private record Pass(Filter filter, BiPredicate<SegmentSpan, SegmentSpan> mayMerge, Pace pace, long cuts) {}
+    /** @param isForced whether to replace a segment even if all its batches stay as they are */
+    private record Pass(
+            Filter filter, BiPredicate<SegmentSpan, SegmentSpan> mayMerge, Pace pace, long cuts, boolean isForced) {}
 
     /** See {@link ErasableLog#erase}. */
     synchronized ErasableLog.Outcome erase(Erasure erasure, Pace pace) throws IOException {
         state.requireUsable();
-        LogView view = state.view();
-        Pass pass = new Pass(erasure::apply, (first, next) -> false, pace, view.cuts());
+        LogView view;
+        boolean isLastClosed;
+        state.structure().lock();
+        try {
+            view = state.view();
+            isLastClosed = state.rollNext();
+        } finally {
+            state.structure().unlock();
+        }
         ErasableLog.Outcome outcome = ErasableLog.Outcome.CLEAN;
         learn(erasure.keys(), view, pace);
         for (SegmentSpan span : view.live()) {
-            if (span.isWhole() && !changes(span, erasure, pace)) {
+            // Only appends in progress lie behind the end of a segment that takes them.
+            boolean hasTail = (isLastClosed || !span.equals(view.last())) && SegmentCheck.hasTail(span.segment(), pace);
+            if (span.isWhole() && !hasTail && !changes(span, erasure, pace)) {
                 continue;
             } else if (span.equals(view.last())) {
                 outcome = ErasableLog.Outcome.NEEDS_ROLL;
@@ -220,6 +233,7 @@ final class LogCleaner {
             }
             // Saves the digests by which a retry of an erased batch is recognized.
             var unused = replay.beforeCompacting(view, span.endOffset());
+            Pass pass = new Pass(erasure::apply, (first, next) -> false, pace, view.cuts(), hasTail);
             var sizes = clean(List.of(span), new ArrayList<>(), 0, pass);
             if (sizes.length == 0 || state.view().indexOf(span.segment()) >= 0) {
                 outcome = ErasableLog.Outcome.UNFINISHED;
@@ -315,7 +329,7 @@ final class LogCleaner {
             SegmentSpan last = group.get(group.size() - 1);
             // A truncation left only a gap. No batch can mark its end; only the truncated data after it does.
             boolean isAllGap = cleaned.endOffset() < last.endOffset();
-            if (isAllGap || (group.size() == 1 && !changed)) {
+            if (isAllGap || (group.size() == 1 && !changed && !pass.isForced())) {
                 return new long[] {bytesBefore, bytesBefore};
             }
             checkpoints.save(cleaned, cleaned.snapshot());

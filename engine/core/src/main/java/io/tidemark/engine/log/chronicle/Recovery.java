@@ -234,6 +234,7 @@ record Recovery(
         Path kept = segment.resolveSibling(segment.getFileName() + ".damaged");
         try {
             if (Files.notExists(kept)) {
+                SegmentFiles.noteQuarantine(segment);
                 Files.createLink(kept, segment);
             }
         } catch (IOException | UnsupportedOperationException failed) {

@@ -50,9 +50,13 @@ final class Remnants {
         return left;
     }
 
-    /** The rename that quarantines a file sets its change time. */
+    /**
+     * The rename that quarantines a directory sets its change time. That of a file also changes when the rewrite of a segment deletes its
+     * other name, so the quarantine sets its modification time.
+     */
     private static boolean deleteIfOlder(Path path, long untilMs) throws IOException {
-        if (((FileTime) Files.getAttribute(path, "unix:ctime")).toMillis() > untilMs) {
+        String time = Files.isDirectory(path) ? "unix:ctime" : "lastModifiedTime";
+        if (((FileTime) Files.getAttribute(path, time)).toMillis() > untilMs) {
             return false;
         }
         try (Stream<Path> all = Files.walk(path)) {

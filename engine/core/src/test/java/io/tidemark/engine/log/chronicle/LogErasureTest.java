@@ -8,15 +8,21 @@ import io.tidemark.engine.log.ErasableLog;
 import io.tidemark.engine.log.ErasedKeys;
 import io.tidemark.engine.log.Erasure;
 import io.tidemark.engine.log.HiddenRecords;
+import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.chronicle.segment.Segment;
+import io.tidemark.engine.log.chronicle.segment.SegmentFiles;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.RetractedSpan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -141,6 +147,126 @@ class LogErasureTest {
         erase(wanted);
         assertThat(filesWithTheSecret()).isSubsetOf("journal");
         assertThat(store.log(0).logEndOffset()).isEqualTo(3);
+    }
+
+    /** Kills the process during an append, and restarts it. */
+    private void tearAnAppend() throws IOException {
+        Segment last = store.lastSegment(0);
+        store.kill();
+        overwrite(last, last.endPosition() + 100, SECRET);
+        overwrite(last, last.endPosition() + 100_000, SECRET);
+        store.start();
+    }
+
+    private static void overwrite(Segment segment, long position, String text) throws IOException {
+        try (FileChannel file = FileChannel.open(Path.of(segment.file().path().toString()), StandardOpenOption.WRITE)) {
+            file.write(StandardCharsets.UTF_8.encode(text), position);
+        }
+    }
+
+    @Test
+    void aTornCopyGoesWithTheRecordThatWasFetchedAgain() throws IOException {
+        append("kept");
+        tearAnAppend();
+        erase(append(SECRET));
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+        store.close();
+        store.start();
+        assertThat(store.opened(0).damaged()).isFalse();
+        assertThat(store.batches(0)).extracting(RecordBatch::count).containsExactly(1, 0);
+    }
+
+    @Test
+    void aTornTailGoesAlsoFromTheLastSegmentAndAfterACleanRestart() throws IOException {
+        append("erased");
+        erasable().roll();
+        append("kept");
+        tearAnAppend();
+        assertThat(store.log(0).logEndOffset()).isEqualTo(2);
+        store.close();
+        store.start();
+        erase(0);
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+        assertThat(store.batches(0)).extracting(RecordBatch::count).containsExactly(0, 1);
+    }
+
+    @Test
+    void theRecordsBehindCorruptionGoFromTheSegmentAndItsQuarantinedName() throws IOException {
+        append("kept");
+        Segment first = store.lastSegment(0);
+        long corruptPosition = first.endPosition() + 500;
+        append("x".repeat(1_000));
+        append(SECRET);
+        store.kill();
+        overwrite(first, corruptPosition, "corrupt");
+        store.start();
+        assertThat(store.opened(0).damaged()).isTrue();
+        append("x".repeat(1_000));
+        long offset = append(SECRET);
+        long erasedMs = System.currentTimeMillis();
+        // File times lag the clock.
+        await().until(() -> System.currentTimeMillis() > erasedMs + 50);
+
+        erase(offset);
+
+        assertThat(store.deleteRemnants(erasedMs)).isEmpty();
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+        assertThat(store.batches(0)).extracting(RecordBatch::count).containsExactly(1, 1, 0);
+    }
+
+    @Test
+    void aTruncatedCopyGoesWithTheRecordThatWasFetchedAgain() throws IOException {
+        append("kept");
+        store.log(0).truncateTo(append(SECRET), 0);
+        store.kill();
+        store.start();
+        erase(append(SECRET));
+        assertThat(filesWithTheSecret()).isSubsetOf("journal");
+    }
+
+    @Test
+    void whatTheQueueAndARestartLeaveInASegmentCostsNoRewrite() throws IOException {
+        append(SECRET);
+        for (int segment = 0; segment < 6; segment++) {
+            if (segment % 2 == 1) {
+                LogFiles.openQueue(store.log(0));
+            }
+            erasable().roll();
+            append("x".repeat(1 + segment * 5_001));
+            if (segment == 3) {
+                store.kill();
+                store.start();
+            }
+        }
+        erase(0);
+        assertThat(files()).filteredOn(name -> name.endsWith(".cleaned")).hasSize(1);
+    }
+
+    @Test
+    void reservedBlocksAndMappedAppendsCostNoRewrite(@TempDir Path other) throws IOException {
+        LogFiles busy = new LogFiles(other, new LogConfig(1_200_000, Long.MAX_VALUE, 1 << 20));
+        try {
+            busy.fill(4_000);
+            ErasableLog log = ((ErasableLog.Owner) busy.log()).erasable();
+            await().pollInSameThread()
+                    .until(() ->
+                            log.erase(Erasure.of(recordAt(0)), Long.MAX_VALUE, () -> false) == ErasableLog.Outcome.CLEAN);
+            try (Stream<Path> all = Files.list(busy.files().directory())) {
+                assertThat(all.filter(file -> file.toString().endsWith(".cleaned"))).hasSize(1);
+            }
+        } finally {
+            busy.close();
+        }
+    }
+
+    @Test
+    void anOldFileThatIsQuarantinedAfterTheErasureStays() throws IOException {
+        append("kept");
+        Path old = Files.writeString(store.directoryOf(0).resolve("19700101-000009P.cq4"), "the only copy");
+        Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+        Path damaged = SegmentFiles.setAside(old, "damaged");
+        assertThat(store.deleteRemnants(1_000)).endsWith(".damaged");
+        assertThat(damaged).exists();
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class Segment {
     private volatile long forcedPosition;
     private volatile boolean retired;
     private volatile boolean keepsTail;
+    private volatile boolean isTailBlank;
     private volatile List<CorruptRange> corruptRanges = List.of();
     private volatile List<CorruptRange> withheldRanges = List.of();
     private volatile boolean isSuspect;
@@ -315,6 +316,15 @@ public final class Segment {
 
     public boolean keepsTail() {
         return keepsTail;
+    }
+
+    /** Records that {@link SegmentCheck#hasTail} has found none. */
+    void noteBlankTail() {
+        isTailBlank = true;
+    }
+
+    boolean isTailBlank() {
+        return isTailBlank;
     }
 
     public boolean isRetired() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
@@ -17,9 +18,12 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Names and places of one log's files. */
 public record SegmentFiles(Path directory) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentFiles.class);
     private static final String SEGMENT_SUFFIX = ".cq4";
     private static final String CLEANED_SUFFIX = ".cleaned";
     private static final Pattern CLEANED = Pattern.compile("(.{16})-([0-9]{1,9})\\.cleaned");
@@ -176,6 +180,17 @@ public record SegmentFiles(Path directory) {
         for (int i = 1; Files.exists(target); i++) {
             target = path.resolveSibling(path.getFileName() + "." + why + "-" + i);
         }
+        noteQuarantine(path);
         return Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Call before a file is quarantined. An erasure deletes only those whose modification time precedes it. */
+    public static void noteQuarantine(Path path) {
+        try {
+            Files.setLastModifiedTime(path, FileTime.fromMillis(System.currentTimeMillis()));
+        } catch (IOException failed) {
+            LOGGER.warn(
+                    "Failed to set the time of {}, so a pending erasure may delete it: {}", path, failed.toString());
+        }
     }
 }
