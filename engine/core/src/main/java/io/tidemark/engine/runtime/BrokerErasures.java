@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogStore;
+import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.ClusterImage;
@@ -42,6 +43,7 @@ final class BrokerErasures {
     private final MetadataClient metadata;
     private final PartitionDirectory directory;
     private final LogStore store;
+    private final TierService tiers;
     private final Executor cleaner;
     private final Housekeeping housekeeping;
     private final Map<PartitionKey, ReplicaErasure> replicas = new ConcurrentHashMap<>();
@@ -60,6 +62,7 @@ final class BrokerErasures {
             MetadataClient metadata,
             PartitionDirectory directory,
             LogStore store,
+            TierService tiers,
             Executor cleaner,
             Housekeeping housekeeping) {
         this.housekeeping = housekeeping;
@@ -67,6 +70,7 @@ final class BrokerErasures {
         this.metadata = metadata;
         this.directory = directory;
         this.store = store;
+        this.tiers = tiers;
         this.cleaner = cleaner;
     }
 
@@ -141,7 +145,7 @@ final class BrokerErasures {
                 host.key,
                 (key, known) -> known != null && known.log.equals(host.log())
                         ? known
-                        : new ReplicaErasure(host.log(), cleaner));
+                        : new ReplicaErasure(host.log(), cleaner, tiers));
     }
 
     private ErasedCopy withOtherFiles(UUID topicId, ReplicaErasure.Work work, ErasedCopy.Builder report) {

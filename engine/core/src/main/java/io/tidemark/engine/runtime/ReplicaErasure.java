@@ -9,6 +9,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.read.RetractionIndex;
+import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.metadata.image.Erasures;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
@@ -27,6 +28,7 @@ final class ReplicaErasure {
     final PartitionLog log;
     private final Executor thread;
     private final UnseenRecords unseen;
+    private final ClosedTierErasure closedTier;
     /** The erasures that the last complete pass has covered, and the leader epoch in which it began. */
     private List<Retraction> covered = List.of();
 
@@ -54,10 +56,11 @@ final class ReplicaErasure {
     /** The reasons are empty for a copy that is clean. */
     record Progress(long layout, int leaderEpoch, String reason, String tierReason, boolean keepsVersions) {}
 
-    ReplicaErasure(PartitionLog log, Executor thread) {
+    ReplicaErasure(PartitionLog log, Executor thread, TierService tiers) {
         this.log = log;
         this.thread = thread;
         this.unseen = new UnseenRecords(thread);
+        this.closedTier = new ClosedTierErasure(tiers);
     }
 
     /** Starts a pass if one is due. */
@@ -66,18 +69,20 @@ final class ReplicaErasure {
         ReplicaState state = host.state();
         String reason = checkLog(host, work, state, nowMs);
         HostTier tier = host.tier;
-        TierErasure objects = tier == null ? null : tier.erasure();
-        boolean hasObjects = tier != null && !tier.isMounted() && state.role() == ReplicaState.Role.LEADER;
-        String tierReason = !hasObjects || work.isConfirmed
-                ? ""
-                : objects == null
-                        ? "its leader is starting"
-                        : objects.require(
-                                work.layout,
-                                work.searches.startOffset(host.key.partition()),
-                                () -> RetractionIndex.recordsOf(work.rows, host.key.partition()));
-        String error =
-                tier == null || tierReason.isEmpty() ? "" : tier.status(nowMs).getError();
+        if (work.isConfirmed || state.role() != ReplicaState.Role.LEADER || (tier != null && tier.isMounted())) {
+            return new Progress(work.layout, state.leaderEpoch(), reason, "", false);
+        } else if (tier == null) {
+            String left = closedTier.require(host, work.layout, nowMs);
+            return new Progress(work.layout, state.leaderEpoch(), reason, left, closedTier.keepsVersions());
+        }
+        TierErasure objects = tier.erasure();
+        String tierReason = objects == null
+                ? "its leader is starting"
+                : objects.require(
+                        work.layout,
+                        work.searches.startOffset(host.key.partition()),
+                        () -> RetractionIndex.recordsOf(work.rows, host.key.partition()));
+        String error = tierReason.isEmpty() ? "" : tier.status(nowMs).getError();
         return new Progress(
                 work.layout,
                 state.leaderEpoch(),

@@ -7,6 +7,7 @@ import io.tidemark.engine.runtime.tier.AttachedTier;
 import io.tidemark.engine.runtime.tier.EraseJob;
 import io.tidemark.engine.runtime.tier.TierJob;
 import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierStore;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierRoot;
 import java.util.ArrayList;
@@ -14,9 +15,12 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link TierLeader}'s progress with its partition's erasures. Shard thread only. */
+/** A leader's progress with the erasures in its partition's tier. Shard thread only. */
 final class TierErasure {
     private static final long RETRY_MS = 2_000;
+
+    /** Each failed probe may leave a version. */
+    private static final long PROBE_PAUSE_MS = 10_000;
 
     private @Nullable HiddenRecords records;
     private long wantedLayout;
@@ -30,19 +34,22 @@ final class TierErasure {
 
     private long dueMs = Long.MIN_VALUE;
     private boolean keepsVersions;
+    private String probeFailure = "";
 
-    /** Finds out which objects are still in the store. */
+    /** Finds out which objects are still in the store, and once there are none, whether it may keep them as versions. */
     private static final class GarbageCheck implements TierJob {
         private final List<String> left;
+        private final String probeKey;
         private volatile boolean keepsVersions;
+        private volatile String probeFailure = "";
 
-        GarbageCheck(List<String> keys) {
+        GarbageCheck(List<String> keys, String prefix) {
             left = new ArrayList<>(keys);
+            probeKey = prefix + "probe";
         }
 
         @Override
         public Step step(AttachedTier tier) throws TierException {
-            keepsVersions = tier.store().keepsVersions();
             while (!left.isEmpty()) {
                 try {
                     byte[] unused = tier.store().get(left.get(left.size() - 1), 0, 1);
@@ -56,8 +63,23 @@ final class TierErasure {
             }
             if (left.isEmpty()) {
                 tier.store().deleteUnfinished();
+                probe(tier.store());
             }
+            keepsVersions = tier.store().keepsVersions();
             return new Done(null, null);
+        }
+
+        /** A store shows its versions only to a broker that deletes. It does not throw, because the job would then hold up uploads. */
+        private void probe(TierStore store) {
+            try {
+                if (!store.keepsVersions()) {
+                    store.replace(probeKey, new byte[1]);
+                    store.delete(probeKey);
+                }
+            } catch (TierException failed) {
+                probeFailure = "it must write and delete an object to learn whether the store keeps versions: "
+                        + failed.getMessage();
+            }
         }
     }
 
@@ -68,6 +90,7 @@ final class TierErasure {
             wantedLayout = layout;
             records = erased.get();
             garbage = null;
+            probeFailure = "";
             dueMs = Long.MIN_VALUE;
         }
         if (records == null) {
@@ -75,6 +98,8 @@ final class TierErasure {
         } else if (startsEarlier) {
             return "the search began at offset " + startOffset + ", above its start; if it follows no other log, run"
                     + " 'tidemark topic erase' again with --repeat";
+        } else if (!probeFailure.isEmpty()) {
+            return probeFailure;
         }
         return garbage == null || garbage.isEmpty()
                 ? "its objects are being rewritten"
@@ -97,7 +122,7 @@ final class TierErasure {
         dueMs = nowMs + RETRY_MS;
         runningLayout = wantedLayout;
         return garbage != null
-                ? new GarbageCheck(garbage)
+                ? new GarbageCheck(garbage, prefix)
                 : new EraseJob(
                         row,
                         prefix,
@@ -114,7 +139,9 @@ final class TierErasure {
         } else if (job instanceof GarbageCheck check) {
             garbage = check.left;
             keepsVersions = check.keepsVersions;
-            records = check.left.isEmpty() ? null : records;
+            probeFailure = check.probeFailure;
+            dueMs += probeFailure.isEmpty() ? 0 : PROBE_PAUSE_MS;
+            records = check.left.isEmpty() && probeFailure.isEmpty() ? null : records;
         }
     }
 }

@@ -20,6 +20,7 @@ public final class SimStore implements TierStore {
     private long latencyMicros = 20_000;
     private long deletions;
     private boolean keepsVersions;
+    private boolean deletionsShowVersions;
     private Predicate<String> isDenied = key -> false;
     private Consumer<String> afterPut = key -> {};
 
@@ -54,6 +55,11 @@ public final class SimStore implements TierStore {
     /** From now on, it reports to brokers that it is versioned. */
     public void keepVersions() {
         keepsVersions = true;
+    }
+
+    /** From now on, it is versioned, which a broker learns only from a deletion of its own. */
+    public void keepVersionsUnnoticed() {
+        deletionsShowVersions = true;
     }
 
     /** From now on, this is the same bucket as another run's. */
@@ -113,6 +119,7 @@ public final class SimStore implements TierStore {
 
     private final class Remote implements TierStore {
         private final SimProcess broker;
+        private boolean hasSeenVersions;
 
         Remote(SimProcess broker) {
             this.broker = broker;
@@ -147,7 +154,7 @@ public final class SimStore implements TierStore {
 
         @Override
         public boolean keepsVersions() {
-            return keepsVersions;
+            return keepsVersions || hasSeenVersions;
         }
 
         @Override
@@ -168,6 +175,7 @@ public final class SimStore implements TierStore {
         @Override
         public void delete(String key) throws TierException {
             change(key).delete(key);
+            hasSeenVersions |= deletionsShowVersions;
         }
     }
 
