@@ -249,10 +249,11 @@ class LogErasureTest {
             busy.fill(4_000);
             ErasableLog log = ((ErasableLog.Owner) busy.log()).erasable();
             await().pollInSameThread()
-                    .until(() ->
-                            log.erase(Erasure.of(recordAt(0)), Long.MAX_VALUE, () -> false) == ErasableLog.Outcome.CLEAN);
+                    .until(() -> log.erase(Erasure.of(recordAt(0)), Long.MAX_VALUE, () -> false)
+                            == ErasableLog.Outcome.CLEAN);
             try (Stream<Path> all = Files.list(busy.files().directory())) {
-                assertThat(all.filter(file -> file.toString().endsWith(".cleaned"))).hasSize(1);
+                assertThat(all.filter(file -> file.toString().endsWith(".cleaned")))
+                        .hasSize(1);
             }
         } finally {
             busy.close();
