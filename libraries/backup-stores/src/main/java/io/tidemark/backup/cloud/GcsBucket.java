@@ -11,6 +11,7 @@ import io.tidemark.backup.store.ObjectStore.Entry;
 import io.tidemark.backup.store.ObjectStore.Page;
 import io.tidemark.backup.store.StoreException.Kind;
 import io.tidemark.backup.store.StoreUri;
+import io.tidemark.client.metadata.MonotonicClock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
@@ -21,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A bucket of Google Cloud Storage, through its JSON API. */
 final class GcsBucket implements Bucket {
+    /** A deletion's response does not say what the bucket keeps, and its settings can change. Finding out takes two listings. */
+    private static final long CHECK_INTERVAL_MS = 1_000;
+
     private final Storage.Objects objects;
     private final String bucket;
 
-    /** Null until the first deletion. */
-    private volatile @Nullable Boolean versioned;
-
+    private volatile boolean versioned;
     private volatile boolean softDeletes;
+    private volatile long checkDueMs = Long.MIN_VALUE;
 
     GcsBucket(StoreUri uri) {
         this.objects = GcsConnection.open(uri).objects();
@@ -147,9 +150,14 @@ final class GcsBucket implements Bucket {
     public void delete(String name) throws IOException {
         try {
             objects.delete(bucket, name).execute();
-            if (versioned == null) {
-                softDeletes = isSoftDeleted(name);
-                versioned = lists(objects.list(bucket).setVersions(true), name);
+            if (!versioned && MonotonicClock.nowMs() >= checkDueMs) {
+                if (!softDeletes && isSoftDeleted(name)) {
+                    softDeletes = true;
+                }
+                if (lists(objects.list(bucket).setVersions(true), name)) {
+                    versioned = true;
+                }
+                checkDueMs = MonotonicClock.nowMs() + CHECK_INTERVAL_MS;
             }
         } catch (HttpResponseException e) {
             throw failure(e, true);
@@ -182,7 +190,7 @@ final class GcsBucket implements Bucket {
 
     @Override
     public boolean keepsDeletedVersions() {
-        return Boolean.TRUE.equals(versioned);
+        return versioned;
     }
 
     private static Version version(StorageObject object) {

@@ -3,6 +3,7 @@ package io.tidemark.backup.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.ObjectStores;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,31 @@ class VendorDefaultsTest {
 
             assertThat(store.keepsDeletedData()).isEqualTo(isOn);
             assertThat(store.keepsDeletedVersions()).isFalse();
+        }
+    }
+
+    @Test
+    void versioningThatGoogleGetsAfterTheFirstDeletionIsNoticed() throws IOException {
+        AtomicBoolean isOn = new AtomicBoolean();
+        FaultyProxy.Fault bucket = (request, next) -> (request.startsWith("DELETE")
+                        ? FaultyProxy.reply("204 No Content", "")
+                        : FaultyProxy.reply(
+                                JSON,
+                                isOn.get() && request.contains("versions=true")
+                                        ? "{\"items\":[{\"name\":\"a\"}]}"
+                                        : "{}"))
+                .respond(request, next);
+        try (FaultyProxy server = serve(bucket);
+                ObjectStore store = new Loopback("gs", server.port()).open(Loopback.BUCKET, "")) {
+            store.delete("a");
+            assertThat(store.keepsDeletedVersions()).isFalse();
+
+            isOn.set(true);
+
+            await().pollInterval(Duration.ofSeconds(1)).until(() -> {
+                store.delete("a");
+                return store.keepsDeletedVersions();
+            });
         }
     }
 
