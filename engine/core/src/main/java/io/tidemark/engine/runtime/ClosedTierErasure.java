@@ -17,12 +17,13 @@ import io.tidemark.v1.TierRoot;
  */
 final class ClosedTierErasure {
     private final TierService service;
-    private final TierErasure erasure = new TierErasure();
+    private final TierErasure erasure;
     private boolean isRunning;
     private String failure = "";
 
     ClosedTierErasure(TierService service) {
         this.service = service;
+        this.erasure = new TierErasure(service::deleteDelayMs);
     }
 
     /** Returns what keeps the tier from being clean; empty if it is, or if the partition has never had objects of its own. */

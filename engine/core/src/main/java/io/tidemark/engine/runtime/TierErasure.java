@@ -12,6 +12,7 @@ import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierRoot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ final class TierErasure {
     /** Each failed probe may leave a version. */
     private static final long PROBE_PAUSE_MS = 10_000;
 
+    private final LongSupplier settleMs;
+    private long firstCheckMs = Long.MAX_VALUE;
+    private boolean isSettled = true;
     private @Nullable HiddenRecords records;
     private long wantedLayout;
     private long runningLayout;
@@ -83,6 +87,11 @@ final class TierErasure {
         }
     }
 
+    /** @param settleMs how long an upload from before the first check can take to arrive; 0 if there can be none */
+    TierErasure(LongSupplier settleMs) {
+        this.settleMs = settleMs;
+    }
+
     /** Asks for the records of a layout to be erased. Returns what keeps the tier from being clean; empty if it is. */
     String require(long layout, long searchedStartOffset, Supplier<HiddenRecords> erased) {
         startOffset = searchedStartOffset;
@@ -100,6 +109,8 @@ final class TierErasure {
                     + " 'tidemark topic erase' again with --repeat";
         } else if (!probeFailure.isEmpty()) {
             return probeFailure;
+        } else if (!isSettled) {
+            return "it waits remote.log.delete.delay.ms for uploads that may still be on their way";
         }
         return garbage == null || garbage.isEmpty()
                 ? "its objects are being rewritten"
@@ -115,7 +126,9 @@ final class TierErasure {
     TierJob next(TierRecord row, String prefix, Supplier<TierRoot> description, long nowMs) {
         startsEarlier = row.getContent().getStartOffset()
                 < Math.min(startOffset, row.getContent().getEndOffset());
-        if (records == null || nowMs < dueMs || startsEarlier) {
+        firstCheckMs = Math.min(firstCheckMs, nowMs);
+        isSettled = nowMs - firstCheckMs >= settleMs.getAsLong();
+        if (records == null || nowMs < dueMs || startsEarlier || !isSettled) {
             return null;
         }
         // Uploads take turns with a job that fails.

@@ -57,7 +57,7 @@ final class TierLeader {
     private final int leaderEpoch;
     private final HeadWriter head;
     private final TierAudit audit = new TierAudit();
-    final TierErasure erasure = new TierErasure();
+    final TierErasure erasure;
     private final TierPace pace;
     private final TierStart logStart;
 
@@ -121,6 +121,7 @@ final class TierLeader {
         this.service = service;
         this.core = core;
         this.leaderEpoch = host.replica.leaderEpoch();
+        this.erasure = new TierErasure(leaderEpoch == 0 ? () -> 0 : service::deleteDelayMs);
         this.head = new HeadWriter(host, service);
         this.pace = new TierPace(service::paceMs);
         this.logStart = new TierStart(host, service, core, this::addressed);

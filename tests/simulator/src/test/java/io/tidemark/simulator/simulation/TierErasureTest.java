@@ -5,6 +5,7 @@ import static io.tidemark.simulator.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.engine.tier.TierException;
 import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.Tiers;
@@ -93,6 +94,7 @@ class TierErasureTest {
         turnTieringOff();
 
         erase();
+        cluster.await("only that object is left", () -> leadersReason().contains(held));
         cluster.pass(SWEEPS_MS);
 
         assertThat(isClean(ErasedCopies.TIER)).isFalse();
@@ -132,6 +134,25 @@ class TierErasureTest {
         cluster.store.keepVersionsUnnoticed();
         erase();
         assertPendingForVersions();
+    }
+
+    @Test
+    void anUploadOfTheFormerLeaderThatArrivesLateKeepsTheTierPending() throws TierException {
+        String late = dataObjects().get(0);
+        byte[] content = cluster.store.get(late);
+        emptyTheTier();
+        orders.failOver(100);
+        erase();
+        cluster.pass(SimTier.DELETE_DELAY_MS / 2);
+
+        cluster.store.put(late, content);
+        cluster.store.deny(late::equals);
+        cluster.pass(10 * SWEEPS_MS);
+
+        assertThat(isClean(ErasedCopies.TIER)).isFalse();
+        cluster.store.delete(late);
+        cluster.store.deny(key -> false);
+        cluster.await("the tier confirms", () -> isClean(ErasedCopies.TIER));
     }
 
     @Test
