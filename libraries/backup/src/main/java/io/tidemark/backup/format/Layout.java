@@ -14,6 +14,7 @@ public final class Layout {
     public static final String COMMITS = "commits/";
     public static final String CHECKPOINTS = "checkpoints/";
     public static final String PACKS = "packs/";
+    public static final String WRITING = "writing/";
     public static final String INDEXES = "indexes/";
     public static final String INDEX_COPIES = "index_copies/";
     public static final String SUMMARIES = "summaries/";

@@ -72,7 +72,7 @@ final class ChunkErasure {
         }
         topics.forEach(
                 topic -> add(topic, catalog.timelines(topic), erasures.getOrDefault(topic.id(), List.of()), finished));
-        // The commit that stores an erasure also commits or abandons every pack that the backup has written before.
+        // The commit that stores an erasure also commits or abandons everything that the backup has read before.
         boolean isAheadOfBackup = Stream.concat(
                         erasures.values().stream().flatMap(List::stream).map(RetractedSpans::idOf),
                         Stream.of(selector.erasureId()))
@@ -227,20 +227,27 @@ final class ChunkErasure {
                 BatchSubset.without(left.batch(), selected.or(offset -> offset < startOffset)), left.arrivalMs());
     }
 
-    private String obstacle(Prune.Result swept, long unreadablePacks) {
+    private String obstacle(Prune.Result swept, long unreadablePacks, boolean isOvertaking) {
         if (hasUnreadable || unreadablePacks > 0) {
             return "some packs are unreadable; run 'tidemark backup repair', and prune again";
         } else if (swept.refusedObjects() > 0) {
             return "the store has refused to delete replaced objects; prune again once their lock has ended";
+        } else if (isOvertaking && isActive()) {
+            return "an earlier prune may still write a pack with the records; once it has ended, or after "
+                    + PackWrites.EXPIRY_MINUTES + " minutes, prune again, or repeat the erasure with --repeat";
         }
         return hasUncommitted
                 ? "a running or interrupted backup has uncommitted packs or records; run it, and then repeat this command with --repeat"
                 : "";
     }
 
-    /** Call it after the sweep. Returns what the repository can confirm. */
-    Prune.Outcome finish(Prune.Result swept, Prune.Result whole) {
-        String obstacle = obstacle(swept, whole.unreadablePacks());
+    /**
+     * Call it after the sweep. Returns what the repository can confirm.
+     *
+     * @param isOvertaking whether an earlier prune was still writing a pack when the sweep began
+     */
+    Prune.Outcome finish(Prune.Result swept, Prune.Result whole, boolean isOvertaking) {
+        String obstacle = obstacle(swept, whole.unreadablePacks(), isOvertaking);
         if (obstacle.isEmpty() && !finishing.isEmpty()) {
             snapshot.storage().store().deleteUnfinished();
             finishing.forEach(key -> snapshot.storage().create(key, new byte[0]));

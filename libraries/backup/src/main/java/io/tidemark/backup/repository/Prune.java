@@ -164,6 +164,7 @@ public final class Prune {
         writer.finish();
         long refusedSnapshots = writer.acls().prune(retention.cutoffMs())
                 + new GroupSnapshots(snapshot.storage()).prune(retention.cutoffMs());
+        boolean isOvertaking = PackWrites.mayFollow(snapshot.storage(), writer.epoch(), erasure.isActive());
         Result swept = new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
         snapshot.storage().requireInPlace();
@@ -175,6 +176,6 @@ public final class Prune {
                 swept.refusedObjects() + refusedSnapshots,
                 snapshot.storage().store().keepsDeletedVersions() ? swept.deletedBytes() : 0,
                 rewritten.unreadablePacks());
-        return erasure.finish(swept, result);
+        return erasure.finish(swept, result, isOvertaking);
     }
 }

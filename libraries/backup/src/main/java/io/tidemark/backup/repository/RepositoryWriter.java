@@ -12,6 +12,7 @@ import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.PackBuilder;
 import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.backup.store.StoreException;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Holds a role in a repository and commits under it. Creating the next commit object is the only commit point. A writer
  * that finds the number taken applies that commit and retries, unless another process has taken its role.
  *
- * <p>{@link #writePack} is thread-safe. The other methods belong to one thread, which must not commit while a pack that
+ * <p>A backup's {@link #writePack} is thread-safe. The other methods belong to one thread, which must not commit while a pack that
  * is meant for a later commit exists or is being written.
  */
 public final class RepositoryWriter {
@@ -99,15 +100,47 @@ public final class RepositoryWriter {
 
     /** Stores a pack. It is an orphan until a commit refers to it. */
     public Pack writePack(List<Chunk> chunks, byte[] content) {
-        return new Pack(write(Layout.PACKS, key -> content), chunks);
+        if (role == Author.Role.BACKUP) {
+            return new Pack(write(Layout.PACKS, key -> content), chunks);
+        }
+        while (true) {
+            Layout.ObjectId next = new Layout.ObjectId(epoch, nextSequence.getAndIncrement());
+            if (PackWrites.write(storage, next, content, this::catchUp)) {
+                return new Pack(next.key(Layout.PACKS), chunks);
+            }
+        }
+    }
+
+    /** Applies the commits of others, and fails if one has taken the role. */
+    private void catchUp() {
+        boolean isLatest = false;
+        while (!isLatest) {
+            isLatest = isCurrent();
+            requireOwnAuthor();
+        }
+    }
+
+    /** The successor may have swept already, so a fenced writer deletes its own packs, which can have erased records. */
+    private void requireOwnAuthor() {
+        if (epoch != 0 && ownAuthor().isEmpty()) {
+            BackupException fenced = takenOver();
+            try {
+                new Sweep(snapshot()).deletePacksOf(epoch);
+            } catch (BackupException | StoreException failed) {
+                fenced.addSuppressed(failed);
+            }
+            throw fenced;
+        }
+    }
+
+    long epoch() {
+        return epoch;
     }
 
     /** Commits a change, which is computed again whenever the other role has committed first. */
     public void commit(Function<RepositoryState, Change> change) {
         for (int conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
-            if (epoch != 0 && ownAuthor().isEmpty()) {
-                throw takenOver();
-            }
+            requireOwnAuthor();
             if (isCurrent() && tryCommit(change.apply(state))) {
                 epoch = ownAuthor().orElseThrow().epoch();
                 return;

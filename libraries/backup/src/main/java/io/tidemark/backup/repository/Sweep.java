@@ -26,7 +26,16 @@ final class Sweep {
         this.snapshot = snapshot;
     }
 
-    Prune.Result run(Prune.Plan plan) {
+    /** Only those that one writer has abandoned. */
+    void deletePacksOf(long epoch) {
+        findReferences();
+        try (Prefetch deletions = new Prefetch()) {
+            snapshot.storage().store().forEach(Layout.PACKS + epoch + "/", object -> visit(object, deletions));
+            deletions.finish();
+        }
+    }
+
+    private void findReferences() {
         Storage storage = snapshot.storage();
         snapshot.state().indexes().forEach(live::add);
         snapshot.packs().forEach(pack -> live.add(pack.key()));
@@ -36,6 +45,11 @@ final class Sweep {
                 storage.findIndex(key).orElse(Index.EMPTY).packs().forEach(pack -> retired.add(pack.key()));
             }
         }
+    }
+
+    Prune.Result run(Prune.Plan plan) {
+        Storage storage = snapshot.storage();
+        findReferences();
         try (Prefetch deletions = new Prefetch()) {
             for (String prefix : List.of(Layout.PACKS, Layout.INDEXES, Layout.INDEX_COPIES)) {
                 storage.store().forEach(prefix, object -> visit(object, deletions));
