@@ -63,6 +63,7 @@ final class BackupLoop implements AutoCloseable {
     private final GroupConfigCapture groupConfigs;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
+    private Set<String> listedErasures = Set.of();
     private boolean isListingDenied;
     private long waitedMs;
     private boolean hasReportedWait;
@@ -282,6 +283,16 @@ final class BackupLoop implements AutoCloseable {
                 .toList();
     }
 
+    /** A search of the repository relies on the commit that stores an erasure to have all that was read before. */
+    private boolean hasNewErasure(List<Retraction> rows) {
+        Set<String> known = listedErasures;
+        listedErasures = rows.stream()
+                .filter(Retraction::getErased)
+                .map(row -> TopicIds.of(row.getTopicId()) + "/" + row.getId())
+                .collect(Collectors.toSet());
+        return !known.containsAll(listedErasures);
+    }
+
     /** Commits even if the cluster is down, which shows other processes that this one is alive. */
     private void listAndCommit() {
         List<MissedTopic> missed = List.of();
@@ -292,6 +303,11 @@ final class BackupLoop implements AutoCloseable {
             requireVisible(topics.keySet());
             List<MissedTopic> found = findMissed(topics, afterMs);
             List<Retraction> retractions = retractions();
+            if (hasNewErasure(retractions) && queue.drain(capture.partitions())) {
+                // A listing must follow the reads that it is committed with. Nothing is left to drain then.
+                listAndCommit();
+                return;
+            }
             Runnable saveGroupConfigs = groupConfigs.read(beforeMs);
             Optional<List<Acl>> currentAcls = source.acls();
             Runnable saveUsers = users.read(beforeMs);

@@ -8,6 +8,7 @@ import io.tidemark.client.metadata.Backoff;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.ReadThrottle;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,6 +75,25 @@ final class ReadQueue {
                 .filter(partition -> continuous || incomplete.contains(partition))
                 .forEach(partition ->
                         waiting.computeIfAbsent(partition, unused -> new Backoff(PAUSE_FIRST_MS, PAUSE_MAX_MS)));
+    }
+
+    /** Takes all that the source has read ahead, and returns whether there was any. A {@link #fill} must follow. */
+    boolean drain(List<PartitionCapture> partitions) {
+        Map<BackupSource.Position, BackupSource.Read> reads = source.drain();
+        if (reads.isEmpty()) {
+            return false;
+        }
+        Map<BackupSource.Position, PartitionCapture> byPosition = new HashMap<>();
+        partitions.forEach(partition -> byPosition.put(partition.position(), partition));
+        long clusterMs = source.nowMs();
+        reads.forEach((position, read) -> {
+            PartitionCapture partition = byPosition.remove(position);
+            if (partition != null) {
+                partition.accept(read, clusterMs);
+                byPosition.put(partition.position(), partition);
+            }
+        });
+        return true;
     }
 
     boolean isEmpty() {

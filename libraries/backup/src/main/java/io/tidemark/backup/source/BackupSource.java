@@ -154,6 +154,11 @@ public interface BackupSource extends AutoCloseable {
         return false;
     }
 
+    /** Returns all that was read ahead, each partition's results in order. No position stays wanted, and no earlier fetch yields a result. */
+    default Map<Position, Read> drain() {
+        return Map.of();
+    }
+
     /** A topic's partitions and status as of the last call of {@link #topics}; nothing if the source cannot tell. */
     default Optional<TopicDescription> description(UUID topicId) {
         return Optional.empty();

@@ -202,6 +202,11 @@ public final class ClusterSource implements BackupSource {
     }
 
     @Override
+    public Map<Position, Read> drain() {
+        return reads.drain();
+    }
+
+    @Override
     public boolean setReadAhead(int renewalMs) {
         reads.setReadAhead(renewalMs);
         return true;

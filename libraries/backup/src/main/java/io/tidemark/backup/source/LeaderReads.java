@@ -32,9 +32,17 @@ final class LeaderReads implements AutoCloseable {
     }
 
     Map<Position, Read> read(List<Position> positions, int maxBytes, int brokerCount) {
+        return toReads(
+                fetches.read(positions.stream().map(LeaderReads::toClient).toList(), maxBytes, brokerCount));
+    }
+
+    Map<Position, Read> drain() {
+        return toReads(fetches.drain());
+    }
+
+    private static Map<Position, Read> toReads(List<ReadResult> results) {
         Map<Position, Read> reads = new LinkedHashMap<>();
-        fetches.read(positions.stream().map(LeaderReads::toClient).toList(), maxBytes, brokerCount)
-                .forEach(result -> reads.put(fromClient(result.from()), toRead(result)));
+        results.forEach(result -> reads.put(fromClient(result.from()), toRead(result)));
         return reads;
     }
 

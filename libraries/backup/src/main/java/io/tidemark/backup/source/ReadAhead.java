@@ -121,6 +121,14 @@ final class ReadAhead implements AutoCloseable {
         retain(partition -> false);
     }
 
+    /** Returns all results, each partition's in order, and forgets every position and every fetch in flight. */
+    synchronized List<ReadResult> drain() {
+        List<ReadResult> results =
+                lanes.values().stream().flatMap(lane -> lane.results.stream()).toList();
+        retain(partition -> false);
+        return results;
+    }
+
     /** Stops reading the other partitions. */
     synchronized void retain(Predicate<TransferPartition> wanted) {
         List.copyOf(lanes.keySet()).stream().filter(wanted.negate()).forEach(this::drop);
