@@ -28,6 +28,9 @@ public final class ErasedCopies {
     /** Before the id of the cluster from which this one has taken the topic over. */
     public static final String SOURCE = "source-";
 
+    /** Before the name of a purged topic that lacked an erasure. */
+    public static final String PURGED = "remains-";
+
     /** Before an erasure's id: an operator vouches that this topic needs no search for it. */
     public static final String VOUCHED = "erasure-";
 
@@ -48,17 +51,23 @@ public final class ErasedCopies {
         return VOUCHED + RetractedSpans.idOf(erasure);
     }
 
+    /** The id of the cluster from which a promoted topic was taken over; empty for any other topic. */
+    public static String oldSource(TopicStatus topic) {
+        boolean isPromoted = topic.getForkEpochsCount() > 0 || topic.getState() == TopicState.TOPIC_STATE_PROMOTING;
+        return isPromoted && topic.getOriginsCount() > 0 ? topic.getOrigins(0).getClusterId() : "";
+    }
+
     /** Adds the old source of a promoted topic, unless it is dismissed or one of the standbys. It never reports as a source. */
     public static BackupStatus withOldSource(BackupStatus status, TopicStatus topic) {
-        if (topic.getOriginsCount() == 0
-                || (topic.getForkEpochsCount() == 0 && topic.getState() != TopicState.TOPIC_STATE_PROMOTING)) {
-            return status;
-        }
-        String clusterId = topic.getOrigins(0).getClusterId();
+        return withSource(status, oldSource(topic));
+    }
+
+    /** The same for a cluster id, unless that is empty. */
+    public static BackupStatus withSource(BackupStatus status, String clusterId) {
         boolean isListed = of(status).stream()
                 .map(ErasedCopy::getName)
                 .anyMatch(name -> name.equals(SOURCE + clusterId) || name.startsWith(STANDBY + clusterId + "/"));
-        return isListed
+        return isListed || clusterId.isEmpty()
                 ? status
                 : status.toBuilder()
                         .addCopies(ErasedCopy.newBuilder().setName(SOURCE + clusterId))
@@ -73,8 +82,8 @@ public final class ErasedCopies {
                 .orElse(ErasedCopy.newBuilder().setName(name).build());
     }
 
-    /** Every copy that must confirm an erasure, by name. The brokers count as {@link #REPLICAS}. */
-    public static List<ErasedCopy> of(BackupStatus status) {
+    /** The names of the repositories and standbys whose last receipts the status has. */
+    public static List<String> withReceipts(BackupStatus status) {
         Stream<String> repositories = Stream.concat(
                         Stream.of(status.getLocationId()),
                         status.getOtherLocationsList().stream().map(BackupLocation::getLocationId))
@@ -83,16 +92,26 @@ public final class ErasedCopies {
         Stream<String> standbys = Stream.of(status.getMirror(), status.getShowingMirror())
                 .filter(receipt -> !receipt.getLink().isEmpty())
                 .map(ErasedCopies::standby);
+        return Stream.concat(repositories, standbys).distinct().toList();
+    }
+
+    /** Every copy that must confirm an erasure, by name. The brokers count as {@link #REPLICAS}. */
+    public static List<ErasedCopy> of(BackupStatus status) {
         Map<String, ErasedCopy> all = new TreeMap<>();
         Stream.of(
                         Stream.of(REPLICAS),
-                        repositories,
-                        standbys,
+                        withReceipts(status).stream(),
                         status.getCopiesList().stream().map(ErasedCopy::getName))
                 .flatMap(names -> names)
                 .filter(name -> !name.startsWith(BROKER) && !name.startsWith(VOUCHED))
                 .forEach(name -> all.put(name, named(status, name)));
-        return List.copyOf(all.values());
+        // An old source that mirrors this cluster reports as a standby.
+        return all.values().stream()
+                .filter(copy -> !copy.getName().startsWith(SOURCE)
+                        || all.keySet().stream()
+                                .noneMatch(name ->
+                                        name.startsWith(STANDBY + copy.getName().substring(SOURCE.length()) + "/")))
+                .toList();
     }
 
     /** The time up to which every copy has carried out the erasures. */
@@ -104,6 +123,7 @@ public final class ErasedCopies {
     public static long erasedUntilMs(BackupStatus status, String sourceClusterId) {
         return of(status).stream()
                 .filter(copy -> !copy.getDismissed() && !copy.getName().startsWith(STANDBY + sourceClusterId + "/"))
+                .filter(copy -> !copy.getName().equals(SOURCE + sourceClusterId))
                 .mapToLong(ErasedCopy::getErasedUntilMs)
                 .min()
                 .orElse(0);

@@ -2,6 +2,7 @@
 package io.tidemark.wire;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicStatus;
@@ -79,6 +80,12 @@ public final class ErasureCoverage {
     /** Whether a topic has the row's erasure, carried out or not. */
     public boolean covers(TopicDescription topic, Retraction row) {
         return erasedIn.getOrDefault(RetractedSpans.idOf(row), Set.of()).contains(topic.getTopicId());
+    }
+
+    /** Whether a purged topic may have had the records of the row's erasure. */
+    public static boolean lacks(PurgedCopy copy, Retraction row) {
+        return row.getTimeMs() >= copy.getLacksFromMs()
+                && copy.getOriginalIdsList().contains(row.getTopicId());
     }
 
     /** The copies that lack the row's erasure. */

@@ -7,6 +7,7 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CommandRecord.CommandCase;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.wire.ErasedCopies;
@@ -22,6 +23,10 @@ public final class BackupCommands {
     public static final Table<UUID, BackupStatus> TABLE =
             Table.of("backups", BackupStatus.parser(), BackupCommands::topicId).ownedByTopic(BackupCommands::topicId);
 
+    /** A row lasts until the topic's files and objects are gone, or it is dismissed. */
+    public static final Table<UUID, PurgedCopy> PURGED =
+            Table.of("purged-copies", PurgedCopy.parser(), row -> IdCodec.rowKey(row.getTopicId()));
+
     static final CommandFamily FAMILY = CommandFamily.of(new CommandType<>(
                     RecordBackups.class,
                     Caller.ADMIN,
@@ -32,7 +37,7 @@ public final class BackupCommands {
                                     .map(Result::toRow)
                                     .toList())),
                     entry -> read(entry.getRecordBackups())))
-            .withTables(TABLE);
+            .withTables(TABLE, PURGED);
 
     private static final Pattern NAME = Pattern.compile("\\P{Cc}{1,255}");
 

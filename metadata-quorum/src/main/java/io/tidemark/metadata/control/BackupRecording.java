@@ -26,8 +26,8 @@ final class BackupRecording {
         Map<UUID, BackupStatus> rows = new TreeMap<>();
         for (BackupCommands.Result result : command.results()) {
             TopicImage topic = cluster.liveTopic(result.topicId());
-            if (topic == null && result.erased() != null && result.erased().getDismissed()) {
-                ErasureRecording.dismissPurged(cluster, result.topicId());
+            if (topic == null && result.erased() != null) {
+                ErasureRecording.recordPurged(cluster, result.topicId(), result.erased());
             } else if (topic != null) {
                 BackupStatus stored = cluster.before()
                         .rows(BackupCommands.TABLE)
@@ -50,7 +50,8 @@ final class BackupRecording {
                             .build();
                 }
                 if (cluster.before().featureLevel() >= FeatureLevel.SAFE_DEFAULTS) {
-                    after = ErasureRecording.record(cluster, topic, after, result.toRow());
+                    after = ErasureRecording.record(
+                            cluster, topic, ErasureRecording.keepDisplaced(before, after), result.toRow());
                     if (result.nextReportWithinMs() > 0) {
                         long dueMs = cluster.timeMs() + Math.min(result.nextReportWithinMs(), Integer.MAX_VALUE);
                         after = after.toBuilder().setNextReportDueMs(dueMs).build();

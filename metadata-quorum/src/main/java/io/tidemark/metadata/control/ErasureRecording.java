@@ -24,6 +24,22 @@ final class ErasureRecording {
 
     private ErasureRecording() {}
 
+    /** A row has the receipts of only a few repositories and standbys. One that gives way still has the records. */
+    static BackupStatus keepDisplaced(BackupStatus before, BackupStatus after) {
+        List<String> displaced = new ArrayList<>(ErasedCopies.withReceipts(before));
+        displaced.removeAll(ErasedCopies.withReceipts(after));
+        BackupStatus row = after;
+        for (String name : displaced) {
+            List<ErasedCopy> rest = row.getCopiesList().stream()
+                    .filter(copy -> !copy.getName().equals(name))
+                    .toList();
+            row = with(
+                    row.toBuilder().clearCopies().addAllCopies(rest).build(),
+                    ErasedCopies.named(row, name).toBuilder());
+        }
+        return row;
+    }
+
     /** Adds a report to the topic's row. */
     static BackupStatus record(ClusterDraft cluster, TopicImage topic, BackupStatus row, BackupStatus reported) {
         ErasedCopy given = reported.getCopiesCount() > 0 ? reported.getCopies(0) : null;
@@ -108,8 +124,16 @@ final class ErasureRecording {
         return cluster.before().rows(BackupCommands.TABLE).getOrDefault(topicId, BackupStatus.getDefaultInstance());
     }
 
+    /** Takes a report on a topic that is gone. */
+    static void recordPurged(ClusterDraft cluster, UUID topicId, ErasedCopy report) {
+        PurgedCopies.record(cluster, topicId, report);
+        if (report.getDismissed() && !report.getName().startsWith(ErasedCopies.PURGED)) {
+            dismissPurged(cluster, topicId);
+        }
+    }
+
     /** An operator vouches for the copies of a purged topic. */
-    static void dismissPurged(ClusterDraft cluster, UUID topicId) {
+    private static void dismissPurged(ClusterDraft cluster, UUID topicId) {
         for (Retraction row : cluster.before()
                 .rows(Retractions.RETIRED)
                 .subMap(topicId + "/", topicId + "0")
@@ -123,7 +147,8 @@ final class ErasureRecording {
 
     private static BackupStatus with(BackupStatus row, ErasedCopy.Builder copy) {
         List<ErasedCopy> all = new ArrayList<>(row.getCopiesList());
-        boolean isKnown = all.removeIf(other -> other.getName().equals(copy.getName()));
+        boolean isKnown = all.removeIf(other -> other.getName().equals(copy.getName()))
+                || ErasedCopies.withReceipts(row).contains(copy.getName());
         boolean isOutside = copy.getName().startsWith(ErasedCopies.STANDBY)
                 || copy.getName().startsWith(ErasedCopies.BACKUP);
         if (!isKnown && isOutside && ErasedCopies.of(row).size() >= COPIES_MAX) {
@@ -131,7 +156,8 @@ final class ErasureRecording {
                     row,
                     ErasedCopy.newBuilder()
                             .setName(FURTHER_COPIES)
-                            .setReason("more than " + COPIES_MAX + " copies have reported; check the others yourself"));
+                            .setReason("more than " + COPIES_MAX
+                                    + " copies have reported; check the others yourself, and dismiss this"));
         }
         all.add(copy.build());
         all.sort(Comparator.comparing(ErasedCopy::getName));

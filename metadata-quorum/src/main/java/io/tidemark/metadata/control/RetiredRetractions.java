@@ -12,6 +12,7 @@ import io.tidemark.wire.RetractedSpans;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 
 /** Keeps the rows that a prune or a purge removes in {@link Retractions#RETIRED}. The oldest give way, so no change is refused. */
@@ -21,7 +22,7 @@ final class RetiredRetractions {
     /** Completes any decision that purges topics. */
     static Decision complete(ClusterDraft cluster, Decision decision) {
         ClusterDelta delta = decision.delta();
-        if (delta == null) {
+        if (delta == null || delta.deletedTopics().isEmpty() || Retractions.format(cluster.before()) == 0) {
             return decision;
         }
         List<Retraction> rows = new ArrayList<>();
@@ -34,9 +35,12 @@ final class RetiredRetractions {
                         .build());
             }
         }
-        if (rows.isEmpty()) {
-            return decision;
-        }
+        List<TopicImage> purged = delta.deletedTopics().stream()
+                .map(cluster.before().topics()::get)
+                .filter(Objects::nonNull)
+                .toList();
+        purged.forEach(topic -> OldSources.onPurge(cluster, topic));
+        PurgedCopies.onPurge(cluster, purged);
         retire(cluster, rows);
         return cluster.done(decision.answer());
     }

@@ -71,6 +71,7 @@ final class TopicAlterations {
             if (!after.equals(before)) {
                 changed.put(id, StatusRules.fenced(cluster, before, after));
                 CutChanges.onTopicChange(cluster, before, after);
+                OldSources.onChange(cluster, before, after);
                 if (byLink) {
                     RetractionForks.onAlteration(cluster, before, alteration);
                 }

@@ -3,7 +3,9 @@ package io.tidemark.metadata.image;
 
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RetractedSpans;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The retractions that are erasures. */
 public final class Erasures {
@@ -35,6 +38,30 @@ public final class Erasures {
         return topic == null || of(image, topicId).isEmpty()
                 ? status
                 : ErasedCopies.withOldSource(status, topic.status());
+    }
+
+    /** Those of all topics. */
+    public static List<Retraction> withRetired(ClusterImage image) {
+        return Stream.of(Retractions.TABLE, Retractions.RETIRED)
+                .flatMap(table -> image.rows(table).values().stream())
+                .filter(Retraction::getErased)
+                .toList();
+    }
+
+    /** Decides which topics lack the erasures, also those of purged topics. */
+    public static ErasureCoverage coverage(ClusterImage image) {
+        Map<Boolean, List<TopicDescription>> byDeleted = image.topics().values().stream()
+                .collect(Collectors.partitioningBy(
+                        TopicImage::isDeleted,
+                        Collectors.mapping(
+                                topic -> TopicDescription.newBuilder()
+                                        .setName(topic.name())
+                                        .setTopicId(Uuids.toBytes(topic.topicId()))
+                                        .setStatus(topic.status())
+                                        .build(),
+                                Collectors.toList())));
+        return new ErasureCoverage(
+                byDeleted.getOrDefault(false, List.of()), byDeleted.getOrDefault(true, List.of()), withRetired(image));
     }
 
     /** The time of the latest one; 0 if there is none. */

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.metadata.command.AlterRetractions;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.command.BackupCommands.Result;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.BackupStatus;
@@ -14,11 +16,17 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -183,5 +191,106 @@ class ErasureRecordingTest {
         report("standby-west/dr", copy -> copy.setErasedUntilMs(Long.MAX_VALUE));
         report(ErasedCopies.REPLICAS, copy -> copy.setHurried(true));
         assertThat(List.of(ErasedCopies.REPLICAS, "standby-west/dr")).noneMatch(this::isHurried);
+    }
+
+    private String backUpTo(int location) {
+        UUID id = new UUID(7, location);
+        record(new Result(TestCluster.TOPIC, location, null, null, null, null, id, null, null, 0));
+        return ErasedCopies.backup(Uuids.toBytes(id));
+    }
+
+    private BackupStatus status() {
+        return Objects.requireNonNull(cluster.image.rows(BackupCommands.TABLE).get(TestCluster.TOPIC));
+    }
+
+    private void confirm(String name) {
+        report(name, copy -> copy.setErasedUntilMs(Long.MAX_VALUE));
+    }
+
+    @Test
+    void theOldestOfManyRepositoriesMustConfirmToo() {
+        List<String> names =
+                IntStream.rangeClosed(1, 9).mapToObj(this::backUpTo).toList();
+        reportClean(0, 1, 2);
+        names.subList(1, 9).forEach(this::confirm);
+        assertThat(isConfirmed()).isFalse();
+
+        confirm(names.get(0));
+        assertThat(isConfirmed()).isTrue();
+    }
+
+    @Test
+    void repositoriesBeyondTheLimitArePendingUntilTheyAreDismissed() {
+        reportClean(0, 1, 2);
+        IntStream.rangeClosed(1, 200).forEach(location -> confirm(backUpTo(location)));
+        assertThat(status().getCopiesCount()).isLessThan(80);
+        assertThat(isConfirmed()).isFalse();
+
+        report("others", copy -> copy.setDismissed(true));
+        backUpTo(200);
+        assertThat(isConfirmed()).isTrue();
+        confirm(backUpTo(201));
+        assertThat(isConfirmed()).isFalse();
+    }
+
+    private UUID purgeCopy() {
+        UUID id = new UUID(8, 8);
+        cluster.ok(new ClusterCommand.CreateTopic("orders.diverged.1", id, 1, 1, TestCluster.configs(), List.of()));
+        cluster.ok(new ClusterCommand.DeleteTopic(id, 0L));
+        return id;
+    }
+
+    private void reportGone(UUID topicId, int brokerId, UnaryOperator<ErasedCopy.Builder> content) {
+        record(Result.of(
+                topicId,
+                content.apply(ErasedCopy.newBuilder().setName(ErasedCopies.BROKER + brokerId))
+                        .build()));
+    }
+
+    @Test
+    void aPurgedCopyIsKeptUntilEveryBrokerHasReportedOnThePurge() {
+        UUID id = purgeCopy();
+        reportGone(id, 0, copy -> copy);
+        reportGone(id, 1, copy -> copy);
+        reportGone(id, 2, copy -> copy.setLayout(layout()));
+        assertThat(cluster.image.rows(BackupCommands.PURGED)).containsOnlyKeys(id);
+
+        reportGone(id, 2, copy -> copy);
+        assertThat(cluster.image.rows(BackupCommands.PURGED)).isEmpty();
+    }
+
+    @Test
+    void aPurgedCopyInATierWithVersionsIsKeptUntilItIsDismissed() {
+        UUID id = purgeCopy();
+        List.of(0, 1, 2)
+                .forEach(brokerId -> reportGone(id, brokerId, copy -> copy.setTierKeepsVersions(brokerId == 0)));
+        assertThat(cluster.image.rows(BackupCommands.PURGED)).containsOnlyKeys(id);
+
+        reportGone(id, 0, copy -> copy.setName("remains-orders.diverged.1").setDismissed(true));
+        assertThat(cluster.image.rows(BackupCommands.PURGED)).isEmpty();
+    }
+
+    @Test
+    void anOldSourceOutlastsTheTopicThatAFailbackHasSetAside() {
+        UUID aside = new UUID(8, 8);
+        TopicStatus mirror = TopicStatus.newBuilder()
+                .setState(TopicState.TOPIC_STATE_MIRROR)
+                .setOwner("copier")
+                .addOrigins(TopicOrigin.newBuilder().setClusterId("east").setTopicId(Uuids.toBytes(new UUID(9, 9))))
+                .build();
+        cluster.ok(new TopicStateCommands.Create(
+                new ClusterCommand.CreateTopic("orders.diverged.1", aside, 1, 1, TestCluster.configs(), List.of()),
+                mirror,
+                0));
+        cluster.ok(new TopicStateCommands.Alter(List.of(TopicAlteration.newBuilder()
+                .setTopicId(Uuids.toBytes(aside))
+                .setState(TopicState.TOPIC_STATE_PROMOTING)
+                .build())));
+        cluster.ok(new ClusterCommand.DeleteTopic(aside, 0L));
+        reportClean(0, 1, 2);
+        assertThat(isConfirmed()).isFalse();
+
+        confirm("standby-east/dr");
+        assertThat(isConfirmed()).as("once it mirrors this cluster").isTrue();
     }
 }

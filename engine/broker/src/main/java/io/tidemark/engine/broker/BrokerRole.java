@@ -105,6 +105,7 @@ final class BrokerRole {
     private final BrokerHealth health;
     private final BrokerOutage outage;
     private final DiskReporter diskReporter;
+    private final PurgeReporter purgeReporter;
     private final ImageProgress progress = new ImageProgress();
     private final StartingBrokers starting;
     private final ExecutorService decoding;
@@ -169,6 +170,7 @@ final class BrokerRole {
                         parts.fatal()),
                 directory.path(),
                 parts.loops());
+        purgeReporter = new PurgeReporter(config.nodeId(), parts, engine);
         fetchClient.carryRepairsOf(engine.directory());
         health = new BrokerHealth(config, directory.path(), engine.workers(), parts.loops(), parts.store());
         groups = new GroupHost(
@@ -275,6 +277,7 @@ final class BrokerRole {
         parts.metadata().addListener(progress);
         parts.metadata().addListener(health);
         diskReporter.start();
+        purgeReporter.start();
         Runnable recovery = () -> parts.warmUp().awaitThen(this::recoverAndLive);
         progress.reached(0).thenRunAsync(recovery, decoding).exceptionally(death -> {
             parts.fatal().onFatal("the broker could not start", death);
@@ -481,6 +484,7 @@ final class BrokerRole {
             current.close();
         }
         diskReporter.close();
+        purgeReporter.close();
         health.stop();
         samples().close();
         Objects.requireNonNull(shares).stop();

@@ -14,6 +14,7 @@ import io.tidemark.mirror.sync.RetractionSync;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ErasedCopies;
@@ -38,7 +39,7 @@ record ErasureReporter(
         Map<UUID, ErasedCopy> reports = new TreeMap<>();
         Set<UUID> followed = copies.stream().map(TopicImage::topicId).collect(Collectors.toSet());
         ErasureCoverage coverage =
-                erased.isEmpty() ? new ErasureCoverage(List.of(), List.of(), List.of()) : coverage(image);
+                erased.isEmpty() ? new ErasureCoverage(List.of(), List.of(), List.of()) : Erasures.coverage(image);
         for (TopicImage copy : erased) {
             ErasedCopy report = report(image, copy, link, followed, coverage);
             if (report.getErasedUntilMs() > 0 || !report.getReason().isEmpty()) {
@@ -75,30 +76,18 @@ record ErasureReporter(
                 .toList();
     }
 
-    private static ErasureCoverage coverage(ClusterImage image) {
-        Map<Boolean, List<TopicDescription>> byDeleted = image.topics().values().stream()
-                .collect(Collectors.partitioningBy(
-                        TopicImage::isDeleted,
-                        Collectors.mapping(
-                                topic -> TopicDescription.newBuilder()
-                                        .setName(topic.name())
-                                        .setTopicId(Uuids.toBytes(topic.topicId()))
-                                        .setStatus(topic.status())
-                                        .build(),
-                                Collectors.toList())));
-        return new ErasureCoverage(
-                byDeleted.getOrDefault(false, List.of()),
-                byDeleted.getOrDefault(true, List.of()),
-                image.topics().values().stream()
-                        .flatMap(topic -> withRetired(image, topic))
-                        .toList());
-    }
-
     /** A related topic that the link does not follow copies no erasure, so each must be repeated and carried out there. */
     private static ErasedCopy report(
             ClusterImage image, TopicImage copy, MirrorLink link, Set<UUID> followed, ErasureCoverage coverage) {
         ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
         for (Retraction row : withRetired(image, copy).toList()) {
+            for (PurgedCopy purged : image.rows(BackupCommands.PURGED).values()) {
+                if (row.getTimeMs() <= report.getErasedUntilMs() && ErasureCoverage.lacks(purged, row)) {
+                    report.setErasedUntilMs(row.getTimeMs() - 1)
+                            .setReason("its purged topic " + purged.getTopic()
+                                    + " may still have files; run 'tidemark topic erasures' on that cluster");
+                }
+            }
             for (TopicDescription related : coverage.related(row)) {
                 TopicImage aside = Objects.requireNonNull(image.topics().get(Uuids.of(related.getTopicId())));
                 if (row.getTimeMs() <= report.getErasedUntilMs()
@@ -165,7 +154,8 @@ record ErasureReporter(
     }
 
     private static long erasedUntilMs(ClusterImage image, TopicImage topic, MirrorLink link) {
-        return ErasedCopies.erasedUntilMs(status(image, topic), link.getSourceClusterId());
+        return ErasedCopies.erasedUntilMs(
+                ErasedCopies.withOldSource(status(image, topic), topic.status()), link.getSourceClusterId());
     }
 
     private static BackupStatus status(ClusterImage image, TopicImage topic) {

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
@@ -34,6 +35,9 @@ public final class ErasureProof {
     private static final String SET_ASIDE =
             "this topic was set aside, so that cluster no longer copies it; dismiss it once"
                     + " 'tidemark topic erasures' lists this erasure as clean there";
+    private static final String VERSIONS =
+            "the tier's store keeps its deleted objects as versions or soft-deleted; dismiss it once they have expired";
+
     private static final String TOPIC = "topic-";
     private static final String DISMISSED = "dismissed";
     private static final String CLEAN = "clean";
@@ -45,6 +49,7 @@ public final class ErasureProof {
     private final List<TopicListing> deleted;
     private final List<BrokerDescription> brokers;
     private final List<Retraction> rows;
+    private final List<PurgedCopy> purged;
     private final ErasureCoverage coverage;
 
     /** One erasure in one topic. */
@@ -62,6 +67,11 @@ public final class ErasureProof {
     public record Copy(String name, String state, String reason) {
         /** Whether it is pending, and removes the bytes by itself. */
         public boolean isAdvancing() {
+            return canHurry()
+                    || (state.equals(PENDING) && name.startsWith(ErasedCopies.PURGED) && !reason.equals(VERSIONS));
+        }
+
+        private boolean canHurry() {
             return state.equals(PENDING)
                     && !reason.equals(SET_ASIDE)
                     && (name.equals(ErasedCopies.REPLICAS) || name.startsWith(ErasedCopies.STANDBY));
@@ -75,6 +85,8 @@ public final class ErasureProof {
         rows = admin.listErasures();
         RelatedTopics.describe(admin.listTopics()).forEach(topic -> live.put(topic.getTopicId(), topic));
         deleted = admin.listDeletedTopics();
+        // In this order, a copy that is purged meanwhile is in one of the lists.
+        purged = rows.isEmpty() ? List.of() : admin.describeBackups().getPurgedCopiesList();
         brokers = admin.describeCluster().getBrokersList();
         coverage = new ErasureCoverage(List.copyOf(live.values()), RelatedTopics.describe(deleted), rows);
     }
@@ -149,6 +161,14 @@ public final class ErasureProof {
 
     /** The reports by which an operator vouches for a copy, in the topics in which it is pending. */
     public List<BackupStatus> dismissals(String topic, String name) {
+        if (name.startsWith(ErasedCopies.PURGED)) {
+            return rows(topic).stream()
+                    .flatMap(this::purged)
+                    .filter(copy -> name.equals(ErasedCopies.PURGED + copy.getTopic()))
+                    .map(copy -> dismissal(copy.getTopicId(), name))
+                    .distinct()
+                    .toList();
+        }
         return rows(topic).stream()
                 .filter(row ->
                         copies(row).stream().anyMatch(copy -> copy.name.equals(name) && copy.state.equals(PENDING)))
@@ -172,15 +192,37 @@ public final class ErasureProof {
     public List<BackupStatus> hurries(String topic) {
         return rows(topic).stream()
                 .flatMap(row -> copies(row).stream()
-                        .filter(Copy::isAdvancing)
+                        .filter(Copy::canHurry)
                         .map(copy -> ErasedCopies.hurry(row.getTopicId(), copy.name)))
                 .distinct()
                 .toList();
     }
 
     private List<Copy> copies(Retraction row) {
-        return Stream.concat(reporting(row).stream(), coverage.lacking(row).map(topic -> otherTopic(row, topic)))
+        return Stream.of(
+                        reporting(row).stream(),
+                        coverage.lacking(row).map(topic -> otherTopic(row, topic)),
+                        purged(row).map(this::remains))
+                .flatMap(copies -> copies)
                 .toList();
+    }
+
+    private Stream<PurgedCopy> purged(Retraction row) {
+        return purged.stream().filter(copy -> ErasureCoverage.lacks(copy, row));
+    }
+
+    private Copy remains(PurgedCopy copy) {
+        List<Integer> awaited = brokers.stream()
+                .map(BrokerDescription::getBrokerId)
+                .filter(id -> !copy.getCleanBrokerIdsList().contains(id))
+                .toList();
+        String reason = "the topic is purged, but brokers " + awaited + " have not confirmed that its files"
+                + (copy.getTiered() ? " and its objects in the tier" : "")
+                + " are gone; start or unregister a broker that is down";
+        return new Copy(
+                ErasedCopies.PURGED + copy.getTopic(),
+                PENDING,
+                awaited.isEmpty() && copy.getTierKeepsVersions() ? VERSIONS : reason);
     }
 
     private Copy otherTopic(Retraction row, TopicDescription topic) {

@@ -131,6 +131,7 @@ public final class BackupRequests {
                                         retractionTimes(image, status).max().orElse(0))
                                 .build())
                         .toList())
+                .addAllPurgedCopies(image.rows(BackupCommands.PURGED).values())
                 .setWallTimeMs(backend.snapshot().get().wallMs())
                 .build();
     }

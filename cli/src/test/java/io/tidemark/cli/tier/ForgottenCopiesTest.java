@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupListener;
+import io.tidemark.backup.run.BackupOptions;
+import io.tidemark.backup.run.BackupProgress;
+import io.tidemark.backup.store.DirectoryStore;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies that outlast the topic, the link or the read by which a cluster knew of them. */
+@Tag("ci")
+class ForgottenCopiesTest {
+    private static final String YES = " --reason ticket --yes";
+    private static final String WAIT = "topic erasures --wait --timeout 40s";
+    private static final String ERASE = "topic erase t --key k-secret0" + YES;
+    private static final MarkerSearch SECRET = new MarkerSearch("k-secret0");
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private void restore(Site site, String configs, int records) {
+        site.run(0, "topic create t --partitions 1" + configs);
+        site.write("t", "k-secret", records);
+        site.run(0, "backup run --topic t --repo " + directory);
+        site.run(0, "backup restore --rename t=copy --release-hold --yes --repo " + directory);
+    }
+
+    private void eraseAllButTheDeletedCopy(Site site) {
+        site.run(0, "topic delete copy");
+        site.run(3, ERASE + " --repo " + directory);
+        assertThat(site.run(3, WAIT)).containsPattern("replicas +clean").containsPattern("deleted-copy +pending");
+    }
+
+    @Test
+    @Tag("full")
+    void aPurgedCopyIsPendingUntilABrokerThatWasDownHasDeletedIt() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            restore(site, "", 2);
+            eraseAllButTheDeletedCopy(site);
+            site.cluster.stop(3);
+            Site.eventually(() -> site.run(0, "topic delete copy --purge"));
+
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isNotEmpty();
+            assertThat(site.run(3, "topic erasures")).containsPattern("remains-copy +pending");
+            site.cluster.start(3);
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(3))).isEmpty();
+        }
+    }
+
+    @Test
+    void theStrayLogsOfAPurgedCopyAreGoneBeforeTheConfirmation() throws IOException {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            eraseAllButTheDeletedCopy(site);
+            Path segment = SECRET.filesUnder(site.cluster.dataDirectory(1)).stream()
+                    .filter(file -> file.toString().contains("/copy-0."))
+                    .findFirst()
+                    .orElseThrow();
+            Path stray = Files.createDirectory(Path.of(segment.getParent() + ".stray"));
+            Files.copy(segment, stray.resolve(segment.getFileName()));
+            site.run(0, "topic delete copy --purge");
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theObjectsOfAPurgedCopyAreGoneBeforeTheConfirmation(@TempDir Path store) throws IOException {
+        try (Site site = new Site(store)) {
+            restore(site, Site.TIERED, 20);
+            site.awaitRemote("copy", 0, 1);
+            site.run(3, "topic erase t --partition 0 --offsets 0 --repo " + directory + YES);
+            assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
+            List<Path> objects = site.objects(store, "copy");
+            site.run(0, "topic delete copy --purge");
+
+            site.run(0, WAIT);
+            assertThat(objects).isNotEmpty().noneMatch(Files::exists);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theOldSourceOfAFailoverStaysPendingAfterASecondMove() {
+        try (Site first = new Site(null);
+                Site second = new Site(null);
+                Site third = new Site(null)) {
+            first.run(0, "topic create t --partitions 1");
+            first.write("t", "k-secret", 1);
+            second.run(0, "mirror create dr --topic t --source " + first.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(second.read("t")).hasSize(1));
+            second.run("mirror failover dr --no-fence --yes");
+            second.run(0, "mirror delete dr --yes");
+            third.run(0, "mirror create next --topic t --source " + second.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(third.read("t")).hasSize(1));
+            Site.eventually(() -> third.run(0, "mirror switchover next --yes"));
+            third.run(0, ERASE);
+            Site.eventually(() -> assertThat(second.run(WAIT).out()).containsPattern("replicas +clean"));
+
+            assertThat(SECRET.filesUnder(first.cluster.dataDirectory(1))).isNotEmpty();
+            assertThat(third.run(3, "topic erasures --wait --timeout 8s")).containsPattern("standby-\\S+ +pending");
+            String source = second.run(3, WAIT).replaceFirst("(?s).*(source-\\S+).*", "$1");
+            second.run(0, WAIT + " --yes --dismiss " + source);
+            third.run(0, WAIT);
+        }
+    }
+
+    /** Holds a backup's own thread, while its reads continue. */
+    private static final class Stepper implements BackupListener {
+        private final AtomicReference<CompletableFuture<Boolean>> held = new AtomicReference<>();
+        private volatile boolean holdsAfterRead;
+        private volatile boolean holdsAfterCommit;
+        private long commits;
+
+        @Override
+        public void onProgress(BackupProgress progress) {
+            boolean hasCommitted = progress.commits() > commits;
+            commits = progress.commits();
+            if (hasCommitted ? holdsAfterCommit : holdsAfterRead) {
+                CompletableFuture<Boolean> release = new CompletableFuture<>();
+                held.set(release);
+                release.join();
+            }
+        }
+
+        void runUntil(boolean read, boolean commit) {
+            holdsAfterRead = read;
+            holdsAfterCommit = commit;
+            CompletableFuture<Boolean> release = held.getAndSet(null);
+            if (release != null) {
+                release.complete(true);
+            }
+            Site.eventually(() -> assertThat(held.get() != null).isEqualTo(read || commit));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void whatABackupHasReadAheadIsSearched() {
+        Stepper stepper = new Stepper();
+        BackupOptions options = BackupOptions.defaults()
+                .withTopics(Pattern.compile("t"))
+                .withInterval(Duration.ofMillis(500))
+                .withListener(stepper);
+        try (Site site = new Site(null);
+                Backup backup = Backup.create(site.cluster.clientConfig(), new DirectoryStore(directory), options)) {
+            site.run(0, "topic create t --partitions 1");
+            var running = CompletableFuture.supplyAsync(backup::follow, task -> new Thread(task).start());
+            try {
+                Site.eventually(
+                        () -> assertThat(backup.status().lastRestorableMs()).isPositive());
+                stepper.runUntil(true, false);
+                site.write("t", "k-secret", 2);
+                // Nothing shows when the records have been read ahead.
+                await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
+                site.run(0, "topic trim t --partition 0 --before 2 --yes");
+                String repeat = Site.repeat(site.run(3, ERASE));
+                stepper.runUntil(false, true);
+                site.run(0, ERASE + repeat + " --repo " + directory);
+                stepper.runUntil(false, true);
+                stepper.runUntil(false, true);
+            } finally {
+                stepper.runUntil(false, false);
+                backup.stop();
+                running.join();
+            }
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+            assertThat(new MarkerSearch("k-secret1").filesUnder(directory)).isNotEmpty();
+        }
+    }
+}
