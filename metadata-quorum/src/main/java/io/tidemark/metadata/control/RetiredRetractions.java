@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.image.ClusterDelta;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/** Keeps the rows that a prune or a purge removes in {@link Retractions#RETIRED}. The oldest give way, so no change is refused. */
+/** Keeps the rows that a prune or a purge removes in {@link Retractions#RETIRED}. The oldest give way, unless they are pending erasures. */
 final class RetiredRetractions {
     private RetiredRetractions() {}
 
@@ -45,6 +46,15 @@ final class RetiredRetractions {
         return cluster.done(decision.answer());
     }
 
+    /** Whether the pending erasures alone exceed the table's limit. */
+    static boolean isFull(ClusterImage image) {
+        return image.rows(Retractions.RETIRED).values().stream()
+                        .filter(Retraction::getUnconfirmed)
+                        .mapToLong(Retraction::getSerializedSize)
+                        .sum()
+                > RetractedSpans.CLUSTER_MAX_BYTES;
+    }
+
     static void retire(ClusterDraft cluster, List<Retraction> rows) {
         if (rows.isEmpty() || Retractions.format(cluster.before()) == 0) {
             return;
@@ -65,7 +75,7 @@ final class RetiredRetractions {
         earlier.sort(Comparator.comparingLong(Retraction::getTimeMs).reversed());
         for (Retraction row : earlier) {
             bytes += row.getSerializedSize();
-            if (bytes > RetractedSpans.CLUSTER_MAX_BYTES) {
+            if (bytes > RetractedSpans.CLUSTER_MAX_BYTES && !row.getUnconfirmed()) {
                 cluster.remove(Retractions.RETIRED, Retractions.key(row));
             }
         }

@@ -93,6 +93,10 @@ final class RetractionChanges {
                 return refuse("topic " + topic.name() + ": " + problem);
             }
         }
+        if (addsErasure() && RetiredRetractions.isFull(cluster.before())) {
+            return refuse("too many erasures of purged topics are pending; check the copies that 'tidemark topic"
+                    + " erasures' lists for them, and vouch for those with --dismiss");
+        }
         RetiredRetractions.retire(cluster, forgotten);
         return exceedsLimits() ? refuse(RetractedSpans.NO_ROOM) : cluster.done();
     }
@@ -254,6 +258,12 @@ final class RetractionChanges {
                 && span.getLeaderEpoch() >= 0
                 && span.getArrivedFromMs() >= 0
                 && span.getArrivedFromMs() <= span.getArrivedUntilMs();
+    }
+
+    private boolean addsErasure() {
+        return cluster.rows(Retractions.TABLE).entrySet().stream()
+                .anyMatch(row -> row.getValue().getErased()
+                        && !cluster.before().rows(Retractions.TABLE).containsKey(row.getKey()));
     }
 
     /** A change that adds no span or row always passes, so that a full table can be emptied. */

@@ -210,6 +210,28 @@ class RetractionChangesTest {
                 .doesNotContain("r0");
     }
 
+    @Test
+    void thePendingErasuresOfPurgedTopicsNeverGiveWayAndLimitNewOnes() {
+        RetractedSpan[] spans =
+                IntStream.range(0, 10_000).mapToObj(i -> span(0, i, i + 1)).toArray(RetractedSpan[]::new);
+        CommandAnswer answer;
+        int purged = 0;
+        do {
+            answer = change(
+                    RETRACTION_CHANGE_RETRACT,
+                    row("e" + purged, spans).toBuilder()
+                            .setErased(true)
+                            .setFormat(RetractedSpans.FORMAT)
+                            .build());
+            cluster.ok(new ClusterCommand.DeleteTopic(topicId, 0L));
+            topicId = new UUID(9, purged);
+            cluster.ok(new ClusterCommand.CreateTopic("orders", topicId, 1, 1, TestCluster.configs(), List.of()));
+        } while (answer.isOk() && ++purged < 100);
+
+        assertThat(answer.message()).contains("purged topics", "--dismiss");
+        assertThat(cluster.image.rows(Retractions.RETIRED)).hasSize(purged);
+    }
+
     private void atLevel12() {
         cluster = TestCluster.withPartition(1, 1);
         cluster.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.RETRACTIONS));
