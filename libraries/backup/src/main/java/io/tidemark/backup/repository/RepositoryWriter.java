@@ -125,7 +125,8 @@ public final class RepositoryWriter {
         if (epoch != 0 && ownAuthor().isEmpty()) {
             BackupException fenced = takenOver();
             try {
-                new Sweep(snapshot()).deletePacksOf(epoch);
+                // A prune may have deleted the indexes of the state in which the role was lost.
+                new Sweep(new Repository(storage, reload())).deletePacksOf(epoch);
             } catch (BackupException | StoreException failed) {
                 fenced.addSuppressed(failed);
             }
