@@ -168,6 +168,10 @@ final class ChunkErasure {
         return records;
     }
 
+    boolean hasUnreadable() {
+        return hasUnreadable;
+    }
+
     /** Reads the chunks that may have erased records, once. */
     boolean changes(Pack pack) {
         List<Chunk> candidates = pack.chunks().stream().filter(this::mayChange).toList();

@@ -94,11 +94,28 @@ public final class Prune {
         }
     }
 
-    /** How many records a prune would erase. Changes nothing. */
+    /** How many records a prune would erase. Changes nothing, and starts over if a prune may have deleted what it could not read. */
     public static long countErased(Repository repository, Selector selector) {
-        ChunkErasure erasure = new ChunkErasure(repository, selector);
-        repository.packs().forEach(erasure::changes);
-        return erasure.records();
+        for (Repository snapshot = repository; ; snapshot = snapshot.refresh()) {
+            try {
+                ChunkErasure erasure = new ChunkErasure(snapshot, selector);
+                snapshot.packs().forEach(erasure::changes);
+                if (!erasure.hasUnreadable() || !isPrunedSince(snapshot)) {
+                    return erasure.records();
+                }
+            } catch (BackupException e) {
+                if (e.kind() != BackupException.Kind.CORRUPT || !isPrunedSince(snapshot)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean isPrunedSince(Repository snapshot) {
+        return !snapshot.refresh()
+                .state()
+                .author(Author.Role.PRUNE)
+                .equals(snapshot.state().author(Author.Role.PRUNE));
     }
 
     /** Changes nothing. */

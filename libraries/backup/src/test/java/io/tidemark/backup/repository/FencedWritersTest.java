@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.ModelLog;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A writer that has lost its role may still have erased records in memory. */
 class FencedWritersTest {
@@ -148,5 +151,26 @@ class FencedWritersTest {
         Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> source.backUp(overtaken));
         assertOnlyCommittedPacks();
         Stored.assertEquals(store, source);
+    }
+
+    @Test
+    void aFencedBackupDeletesItsPacksAlsoAfterAnErasureHasReplacedTheIndexes() {
+        orders.fill(2);
+        ObjectStore overtaken = beforeFirst("create packs/", () -> {
+            RepositoryWriter.begin(Repository.open(store, null), Author.Role.BACKUP, 0);
+            assertThat(erase(Duration.ZERO)).isTrue();
+        });
+
+        Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> source.backUp(overtaken));
+        assertOnlyCommittedPacks();
+        assertThat(Stored.verify(store)).matches(Verification::isIntact);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get indexes/", "get packs/"})
+    void anErasureCountsItsRecordsAlthoughAPruneDeletesWhatItReads(String call) {
+        ObjectStore pruned = beforeFirst(call, () -> prune(store));
+
+        assertThat(Prune.countErased(Repository.open(pruned, null), ERASURE)).isEqualTo(1);
     }
 }
