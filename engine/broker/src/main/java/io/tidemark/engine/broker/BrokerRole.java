@@ -174,11 +174,7 @@ final class BrokerRole {
         fetchClient.carryRepairsOf(engine.directory());
         health = new BrokerHealth(config, directory.path(), engine.workers(), parts.loops(), parts.store());
         groups = new GroupHost(
-                new GroupHost.Settings(
-                        config.groups(),
-                        (int) config.number(ConfigKey.OFFSETS_TOPIC_NUM_PARTITIONS),
-                        (int) config.number(ConfigKey.OFFSETS_TOPIC_REPLICATION_FACTOR),
-                        (int) config.number(ConfigKey.MIN_INSYNC_REPLICAS)),
+                config.groupHost(),
                 config.nodeId(),
                 parts.metadata(),
                 engine.directory(),

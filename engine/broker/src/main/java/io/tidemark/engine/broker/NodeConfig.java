@@ -14,6 +14,7 @@ import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.TopicDefaults;
+import io.tidemark.engine.runtime.coordinator.GroupHost;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
@@ -295,6 +296,14 @@ public final class NodeConfig {
 
     GroupSettings groups() {
         return values.groups();
+    }
+
+    GroupHost.Settings groupHost() {
+        return new GroupHost.Settings(
+                groups(),
+                (int) number(ConfigKey.OFFSETS_TOPIC_NUM_PARTITIONS),
+                (int) number(ConfigKey.OFFSETS_TOPIC_REPLICATION_FACTOR),
+                (int) number(ConfigKey.MIN_INSYNC_REPLICAS));
     }
 
     int sessionTimeoutMs() {

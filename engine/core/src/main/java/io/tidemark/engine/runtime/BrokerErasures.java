@@ -62,7 +62,6 @@ final class BrokerErasures {
             MetadataClient metadata,
             PartitionDirectory directory,
             LogStore store,
-            TierService tiers,
             Executor cleaner,
             Housekeeping housekeeping) {
         this.housekeeping = housekeeping;
@@ -70,7 +69,7 @@ final class BrokerErasures {
         this.metadata = metadata;
         this.directory = directory;
         this.store = store;
-        this.tiers = tiers;
+        this.tiers = directory.part(TierService.class);
         this.cleaner = cleaner;
     }
 

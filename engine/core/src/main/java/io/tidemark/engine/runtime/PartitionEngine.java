@@ -147,7 +147,7 @@ public final class PartitionEngine {
         store.onRestWanted(log -> directory.rest(new PartitionKey(log.topicId(), log.partition())));
         tracker = new AssignmentTracker(parts.identity().brokerId(), directory, parts.metrics());
         housekeeping = new Housekeeping(threads, directory, hints, topics, metadata::image, parts.clock());
-        erasures = new BrokerErasures(brokerId, metadata, directory, store, tiers, threads.cleaner(), housekeeping);
+        erasures = new BrokerErasures(brokerId, metadata, directory, store, threads.cleaner(), housekeeping);
         retentionCheckMs = settings.retentionCheckMs();
     }
 
