@@ -30,9 +30,11 @@ import io.tidemark.engine.memory.Ledger;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.warning.Names;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.LogForks;
 import io.tidemark.wire.OffsetGaps;
 import io.tidemark.wire.PeakTraffic;
+import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
@@ -132,15 +134,19 @@ class ArchitectureTest {
 
     /** Arithmetic that the controller shares with backups, and that obeys the controller's rule. */
     private static final DescribedPredicate<JavaClass> SHARED_ARITHMETIC = JavaClass.Predicates.belongToAnyOf(
-            VoterPaths.class,
-            OffsetGaps.class,
-            PeakTraffic.class,
-            RetractedSpans.class,
-            RetractionParts.class,
-            ErasedCopies.class,
-            ArrivalStamp.class,
-            TopicAncestors.class,
-            TopicStates.class);
+                    VoterPaths.class,
+                    OffsetGaps.class,
+                    PeakTraffic.class,
+                    RetractedSpans.class,
+                    RetractionParts.class,
+                    ErasedCopies.class,
+                    ErasureCoverage.class,
+                    RelatedTopics.class,
+                    ReservedNames.class,
+                    ArrivalStamp.class,
+                    TopicAncestors.class,
+                    TopicStates.class)
+            .or(JavaClass.Predicates.simpleName("DiscardedTopics"));
 
     @ArchTest
     static final ArchRule controllerDecisionsSeeOnlyMetadataAndPlainJava = classes()
