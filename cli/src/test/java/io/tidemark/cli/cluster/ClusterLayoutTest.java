@@ -164,7 +164,7 @@ class ClusterLayoutTest {
     @Test
     void settingsReplaceThoseOfEveryNode() throws IOException {
         ClusterLayout layout = ClusterLayout.plan(directory, "the-cluster", PortPlan.of(2, 9092, new Random(1)));
-        layout.create(new NodeSettings(Map.of("auto.create.topics.enable", "false", "broker.rack", "a\nnode.id=7")));
+        layout.create(new NodeSettings(Map.of("auto.create.topics.enable", "false", "broker.rack", "a\nnode.id:7")));
         Path config = layout.node(2).configFile();
         Files.writeString(config, "# mine\r\nnum.partitions=\\\r\n 4", StandardOpenOption.APPEND);
 
