@@ -17,6 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetractionSimulationTest {
     @Test
@@ -33,6 +35,14 @@ class RetractionSimulationTest {
                 .contains("a marker in a span", "a reinstated record", "a reused offset", "between scattered ones")
                 .contains("an erasure is confirmed")
                 .doesNotContain("cannot be searched");
+    }
+
+    /** The first two erase while a removed replica's log is still there, and the third creates a deleted topic again. */
+    @ParameterizedTest
+    @Tag("full")
+    @ValueSource(longs = {2093881987, 2093882053, 2093881995})
+    void seedsThatOnceFailedPass(long seed) {
+        assertThat(RetractionSimulation.run(seed, false).violation()).isNull();
     }
 
     @Test

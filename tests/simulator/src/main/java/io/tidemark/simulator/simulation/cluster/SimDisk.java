@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -110,6 +111,16 @@ public final class SimDisk implements LogStore {
         logs.remove(new PartitionKey(topicId, partition));
         world.reached("stray log set aside");
         strays++;
+    }
+
+    /** Like the real store, it names the log of a removed replica. Quarantined logs keep no records here. */
+    @Override
+    public String deleteRemnants(UUID topicId, long untilMs, IntPredicate isAssigned) {
+        return logs.keySet().stream()
+                .filter(key -> key.topicId().equals(topicId) && !isAssigned.test(key.partition()))
+                .map(PartitionKey::toString)
+                .findFirst()
+                .orElse("");
     }
 
     /** The number of quarantined logs. */

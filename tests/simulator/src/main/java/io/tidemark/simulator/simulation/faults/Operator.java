@@ -195,6 +195,11 @@ public final class Operator {
             configs.put("unclean.leader.election.enable", "true");
         }
         UUID id = prng.uuid();
+        // Two operators of one run draw the same numbers, but a real cluster never reuses an id.
+        while (stage.quorum().image().topics().containsKey(id)
+                || stage.oracle().truth(new PartitionKey(id, 0)).highWatermark() > 0) {
+            id = prng.uuid();
+        }
         submit(new CreateTopic(
                 "topic" + number, id, config.partitions(), stage.replicationFactor(), configs, List.of()));
     }
