@@ -164,7 +164,9 @@ final class BackupSteps implements AutoCloseable {
                         && topics.stream().noneMatch(topic -> topic.listing().isWritable()));
     }
 
-    private String backUp(Archive archive, Fuse fuse, BackupOptions options) {
+    private String backUp(Archive archive, Fuse fuse, BackupOptions given) {
+        // The operator gives up the topics that a rollback has lost. Any other refusal is a fault.
+        BackupOptions options = given.withRollback(world.rolledBack.contains(archive.side));
         boolean mayStall = world.links.stream()
                 .anyMatch(link -> link.pending != null || (link.target == archive.side && link.isSteady()));
         long startMs = System.currentTimeMillis();
@@ -219,7 +221,7 @@ final class BackupSteps implements AutoCloseable {
         if (following.containsKey(archive.side)) {
             return DataSteps.SKIPPED;
         }
-        Backup backup = create(archive, Fuse.never(), everything());
+        Backup backup = create(archive, Fuse.never(), everything().withRollback(true));
         following.put(
                 archive.side, new Following(backup, CompletableFuture.supplyAsync(backup::follow, task -> new Thread(
                                 task, world.prefix + "backup")

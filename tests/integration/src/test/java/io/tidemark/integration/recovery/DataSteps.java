@@ -257,9 +257,11 @@ final class DataSteps {
     private String expire(Side side, Topic topic, SplittableRandom random) {
         world.family(topic.listing()).allowRemovalOfAll(System.currentTimeMillis());
         long retentionMs = (GENERATIONS_MAX - generation++) * HOUR_MS - HOUR_MS / 2;
-        return clean(
-                side, topic, Map.of("retention.ms", String.valueOf(retentionMs)), random, reading -> reading.records()
-                        .isEmpty());
+        Map<String, String> configs = new TreeMap<>(Map.of("retention.ms", String.valueOf(retentionMs)));
+        if (!world.isKafka(side)) {
+            configs.put("retention.basis", "timestamp");
+        }
+        return clean(side, topic, configs, random, reading -> reading.records().isEmpty());
     }
 
     /** The cleanup either races with the next steps, or is awaited. Kafka seals a segment only at the next write. */

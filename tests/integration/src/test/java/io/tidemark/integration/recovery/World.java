@@ -4,10 +4,12 @@ package io.tidemark.integration.recovery;
 import io.tidemark.client.admin.MirrorAdmin;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,6 +25,7 @@ final class World implements AutoCloseable {
     final Tally tally;
 
     final Causes causes = new Causes();
+    final Set<Side> rolledBack = EnumSet.noneOf(Side.class);
 
     private final Map<Side, Site> sites;
     private final Map<Side, SiteModel> models = new EnumMap<>(Side.class);
@@ -108,6 +111,7 @@ final class World implements AutoCloseable {
                         model(side).deleted.stream().map(SiteModel.Deletion::topic))
                 .toList();
         model(side).rollBack();
+        rolledBack.add(side);
         for (Topic topic : before) {
             Topic after = model(side).topics.get(topic.id());
             if (after != null && topic.listing().isWritable()) {
