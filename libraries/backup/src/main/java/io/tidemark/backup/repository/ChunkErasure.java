@@ -77,9 +77,13 @@ final class ChunkErasure {
                         erasures.values().stream().flatMap(List::stream).map(RetractedSpans::idOf),
                         Stream.of(selector.erasureId()))
                 .anyMatch(id -> !id.isEmpty() && !storedIds.contains(id));
-        boolean mayHoldUnseen = topics.stream().anyMatch(topic -> erasures.getOrDefault(topic.id(), List.of()).stream()
-                .filter(row -> !storedIds.contains(RetractedSpans.idOf(row)))
-                .anyMatch(row -> RunningBackup.mayHoldUnseen(snapshot, topic, row)));
+        boolean mayHoldUnseen = topics.stream()
+                .anyMatch(topic -> RunningBackup.mayHoldUnseen(
+                        snapshot,
+                        topic,
+                        erasures.getOrDefault(topic.id(), List.of()).stream()
+                                .filter(row -> !storedIds.contains(RetractedSpans.idOf(row)))
+                                .toList()));
         this.hasUncommitted = mayHoldUnseen || (isAheadOfBackup && new Sweep(snapshot).hasUncommittedPacks());
     }
 

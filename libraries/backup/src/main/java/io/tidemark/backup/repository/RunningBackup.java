@@ -8,6 +8,7 @@ import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.RetractedSpans;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -30,14 +31,15 @@ final class RunningBackup {
         }
     }
 
-    /** Whether it may have records in memory that the cluster removed before the erasure's search. */
-    static boolean mayHoldUnseen(Repository repository, TopicHistory topic, Retraction erasure) {
-        if (!topic.isActive() || intervalMs(repository) == 0) {
+    /** Whether it may have records in memory that the cluster removed before the search of one of these erasures. */
+    static boolean mayHoldUnseen(Repository repository, TopicHistory topic, List<Retraction> erasures) {
+        if (erasures.isEmpty() || !topic.isActive() || intervalMs(repository) == 0) {
             return false;
         }
         Map<Integer, Long> endOffsets = new HashMap<>();
         repository.storedCatalog().timelines(topic).forEach(each -> endOffsets.put(each.partition(), each.endOffset()));
-        return erasure.getSearch().getPartitionsList().stream()
+        return erasures.stream()
+                .flatMap(row -> row.getSearch().getPartitionsList().stream())
                 .anyMatch(log -> Math.max(log.getStartOffset(), log.getCompactedEndOffset())
                         > endOffsets.getOrDefault(log.getPartition(), 0L));
     }
