@@ -1,21 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
+import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.metadata.MonotonicClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The packs that prunes are writing. A prune announces each one and then checks its role, whereas its successor takes the role and then
- * reads the announcements. So either the pack is not written, or the successor knows of it.
+ * The packs that fenced writers may still be writing. A prune announces each one and then checks its role, whereas its successor takes
+ * the role and then reads the announcements. So either the pack is not written, or the successor knows of it. A backup writes far more
+ * often, so it only checks its role, and the successor of one that has not finished makes the announcement.
  */
 final class PackWrites {
     /** No request lasts this long, so its process is gone. */
     static final long EXPIRY_MINUTES = 15;
+
+    /** No pack has these numbers, so only its age ends such an announcement. */
+    private static final int UNUSED_SEQUENCE_FIRST = 900_000_000;
+
+    private static final int UNUSED_SEQUENCE_END = 1_000_000_000;
 
     private static final long WAIT_MS = 20_000;
     private static final long POLL_MS = 250;
@@ -38,8 +46,14 @@ final class PackWrites {
         return isCreated;
     }
 
+    /** Call it before the commit that takes the writer's role. */
+    static void announceFor(Storage storage, Author unfinished) {
+        int sequence = ThreadLocalRandom.current().nextInt(UNUSED_SEQUENCE_FIRST, UNUSED_SEQUENCE_END);
+        storage.create(new Layout.ObjectId(unfinished.epoch(), sequence).key(Layout.WRITING), new byte[0]);
+    }
+
     /**
-     * Whether a prune before an epoch may still add a pack. Deletes the announcements of the writes that have ended.
+     * Whether a writer before an epoch may still add a pack. Deletes the announcements of the writes that have ended.
      *
      * @param waits whether to wait briefly for the writes that have just begun
      */

@@ -75,7 +75,12 @@ public final class RepositoryWriter {
      */
     public static RepositoryWriter begin(Repository repository, Author.Role role, long intervalMs) {
         RepositoryWriter writer = new RepositoryWriter(repository, role, intervalMs);
-        writer.commit(state -> Change.NONE);
+        writer.commit(state -> {
+            state.author(role)
+                    .filter(previous -> previous.intervalMs() > 0)
+                    .ifPresent(unfinished -> PackWrites.announceFor(writer.storage, unfinished));
+            return Change.NONE;
+        });
         writer.storage.copyConfig();
         return writer;
     }
@@ -101,6 +106,7 @@ public final class RepositoryWriter {
     /** Stores a pack. It is an orphan until a commit refers to it. */
     public Pack writePack(List<Chunk> chunks, byte[] content) {
         if (role == Author.Role.BACKUP) {
+            requireRole();
             return new Pack(write(Layout.PACKS, key -> content), chunks);
         }
         while (true) {
@@ -120,18 +126,22 @@ public final class RepositoryWriter {
         }
     }
 
-    /** The successor may have swept already, so a fenced writer deletes its own packs, which can have erased records. */
     private void requireOwnAuthor() {
         if (epoch != 0 && ownAuthor().isEmpty()) {
-            BackupException fenced = takenOver();
-            try {
-                // A prune may have deleted the indexes of the state in which the role was lost.
-                new Sweep(new Repository(storage, reload())).deletePacksOf(epoch);
-            } catch (BackupException | StoreException failed) {
-                fenced.addSuppressed(failed);
-            }
-            throw fenced;
+            throw abandonPacks();
         }
+    }
+
+    /** The successor may have swept already, so a fenced writer deletes its own packs, which can have erased records. */
+    private BackupException abandonPacks() {
+        BackupException fenced = takenOver();
+        try {
+            // A prune may have deleted the indexes of the state in which the role was lost.
+            new Sweep(new Repository(storage, reload())).deletePacksOf(epoch);
+        } catch (BackupException | StoreException failed) {
+            fenced.addSuppressed(failed);
+        }
+        return fenced;
     }
 
     long epoch() {
@@ -191,10 +201,12 @@ public final class RepositoryWriter {
         summaries.flush();
     }
 
-    /** Fails if another process has taken the role. Commits nothing. */
-    void requireRole() {
-        if (ownAuthor(reload()).isEmpty()) {
-            throw takenOver();
+    /** Fails if another process has taken the role. Commits nothing, and may run on the threads that write packs. */
+    public void requireRole() {
+        boolean isLatest =
+                storage.store().find(Layout.commit(state.commit() + 1)).isEmpty() && journal.holds(state, headBytes);
+        if (!isLatest && ownAuthor(reload()).isEmpty()) {
+            throw abandonPacks();
         }
     }
 

@@ -41,6 +41,7 @@ public final class Backup implements AutoCloseable {
     private final ObjectStore store;
     private final BackupOptions options;
     private final StopSignal stop = new StopSignal();
+    private volatile Runnable requireRole = () -> {};
     private volatile BackupProgress status = BackupProgress.NONE;
 
     private Backup(BackupSource source, ObjectStore store, BackupOptions options) {
@@ -202,7 +203,7 @@ public final class Backup implements AutoCloseable {
     }
 
     private Repository open(Outages outages, String clusterId, Set<UUID> listed, ClusterReport report) {
-        ObjectStore store = new RetryingStore(this.store, outages);
+        ObjectStore store = new RetryingStore(this.store, outages, () -> requireRole.run());
         boolean isNew = store.find(Layout.CONFIG).isEmpty();
         // A backup that has lost its volume must not continue in the mount point.
         if (isNew
@@ -242,6 +243,7 @@ public final class Backup implements AutoCloseable {
             repository.state().author(Author.Role.BACKUP).ifPresent(previous -> requireStopped(repository, previous));
         }
         RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.BACKUP, options.intervalMs);
+        requireRole = writer::requireRole;
         if (!options.singleWriter && store.refusesConditionalWrites()) {
             options.listener.onFinding(
                     WarningCode.NO_CONDITIONAL_WRITES.of(

@@ -9,8 +9,12 @@ import io.tidemark.backup.store.ObjectStore.Page;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A store whose calls outlast outages. Every operation of a store is safe to repeat. */
-record RetryingStore(ObjectStore store, Outages outages) implements ObjectStore {
+/**
+ * A store whose calls outlast outages. Every operation of a store is safe to repeat.
+ *
+ * @param requireRole fails if another backup has taken over, after which a pack could bring back erased records
+ */
+record RetryingStore(ObjectStore store, Outages outages, Runnable requireRole) implements ObjectStore {
     @Override
     public String location() {
         return store.location();
@@ -21,14 +25,16 @@ record RetryingStore(ObjectStore store, Outages outages) implements ObjectStore 
         AtomicBoolean repeated = new AtomicBoolean();
         boolean needsConfig = !key.equals(Layout.CONFIG) && !key.startsWith(CreateProbe.PREFIX);
         return outages.outlast(() -> {
+            boolean isRepeated = repeated.getAndSet(true);
             // A failing volume is often unmounted next, and the write must not go to its mount point.
-            if (repeated.getAndSet(true)
-                    && needsConfig
-                    && store.find(Layout.CONFIG).isEmpty()) {
+            if (isRepeated && needsConfig && store.find(Layout.CONFIG).isEmpty()) {
                 throw new BackupException(
                         BackupException.Kind.CORRUPT,
                         "The repository " + location()
                                 + " was unmounted or emptied during an outage. Put it back, then start the backup again.");
+            }
+            if (isRepeated && key.startsWith(Layout.PACKS)) {
+                requireRole.run();
             }
             return store.createIfAbsent(key, content);
         });

@@ -13,6 +13,7 @@ import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.ModelLog;
 import io.tidemark.backup.model.ModelSource;
 import io.tidemark.backup.model.Stored;
+import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,12 +160,52 @@ class FencedWritersTest {
         orders.fill(2);
         ObjectStore overtaken = beforeFirst("create packs/", () -> {
             RepositoryWriter.begin(Repository.open(store, null), Author.Role.BACKUP, 0);
-            assertThat(erase(Duration.ZERO)).isTrue();
+            assertThat(erase(Duration.ofHours(1))).isTrue();
         });
 
         Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> source.backUp(overtaken));
         assertOnlyCommittedPacks();
         assertThat(Stored.verify(store)).matches(Verification::isIntact);
+    }
+
+    @Test
+    void anErasureDoesNotConfirmWhileAReplacedBackupWritesAPack() {
+        orders.fill(2);
+        List<Boolean> confirmed = new ArrayList<>();
+        ObjectStore overtaken = beforeFirst("create packs/", () -> {
+            source.backUp(store);
+            confirmed.add(erase(Duration.ofMinutes(1)));
+        });
+
+        Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> source.backUp(overtaken));
+        assertThat(confirmed).containsExactly(false);
+        assertThat(erase(Duration.ofHours(1))).isTrue();
+    }
+
+    @Test
+    void aReplacedBackupBeginsNoPack() {
+        RepositoryWriter stalled = RepositoryWriter.begin(Repository.open(store, null), Author.Role.BACKUP, 1);
+        source.backUp(store);
+
+        Stored.assertFails(BackupException.Kind.FENCED, "taken over", () -> stalled.writePack(List.of(), new byte[1]));
+        assertOnlyCommittedPacks();
+    }
+
+    @Test
+    void aBackupThatIsReplacedDuringAnOutageDoesNotRepeatItsWrite() {
+        orders.fill(2);
+        List<String> writes = new CopyOnWriteArrayList<>();
+        ObjectStore partitioned = new HookedStore(store, call -> {
+            if (call.startsWith("create packs/") && writes.add(call) && writes.size() == 1) {
+                source.backUp(store);
+                throw new StoreException(StoreException.Kind.UNAVAILABLE, "timed out", null);
+            }
+        });
+
+        try (Backup backup = Backup.create(source, partitioned, ModelSource.QUICK)) {
+            Stored.assertFails(BackupException.Kind.FENCED, "taken over", backup::follow);
+        }
+        assertThat(writes).hasSize(1);
     }
 
     @ParameterizedTest
