@@ -76,6 +76,11 @@ record CountedStore(ObjectStore store, Consumer<RequestKind> counter) implements
     }
 
     @Override
+    public boolean mayHaveDeletedData(String prefix) {
+        return store.mayHaveDeletedData(prefix);
+    }
+
+    @Override
     public void close() {
         store.close();
     }

@@ -83,6 +83,15 @@ public final class MarkedStore implements TierStore {
     }
 
     @Override
+    public boolean mayHaveVersions(String prefix) throws TierException {
+        try {
+            return objects.mayHaveDeletedData(prefix);
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+    }
+
+    @Override
     public boolean keepsVersions() {
         return objects.keepsDeletedData();
     }

@@ -46,6 +46,11 @@ final class MeteredStore implements TierStore {
     }
 
     @Override
+    public boolean mayHaveVersions(String prefix) throws TierException {
+        return store.mayHaveVersions(prefix);
+    }
+
+    @Override
     public boolean keepsVersions() {
         return store.keepsVersions();
     }

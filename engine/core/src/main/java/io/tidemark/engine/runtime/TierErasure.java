@@ -43,13 +43,15 @@ final class TierErasure {
     /** Finds out which objects are still in the store, and once there are none, whether it may keep them as versions. */
     private static final class GarbageCheck implements TierJob {
         private final List<String> left;
-        private final String probeKey;
+        /** The partition's own is the first. */
+        private final List<String> prefixes;
+
         private volatile boolean keepsVersions;
         private volatile String probeFailure = "";
 
-        GarbageCheck(List<String> keys, String prefix) {
+        GarbageCheck(List<String> keys, List<String> prefixes) {
             left = new ArrayList<>(keys);
-            probeKey = prefix + "probe";
+            this.prefixes = prefixes;
         }
 
         @Override
@@ -69,7 +71,6 @@ final class TierErasure {
                 tier.store().deleteUnfinished();
                 probe(tier.store());
             }
-            keepsVersions = tier.store().keepsVersions();
             return new Done(null, null);
         }
 
@@ -77,11 +78,15 @@ final class TierErasure {
         private void probe(TierStore store) {
             try {
                 if (!store.keepsVersions()) {
+                    String probeKey = prefixes.get(0) + "probe";
                     store.replace(probeKey, new byte[1]);
                     store.delete(probeKey);
                 }
+                for (String prefix : prefixes) {
+                    keepsVersions = keepsVersions || store.mayHaveVersions(prefix);
+                }
             } catch (TierException failed) {
-                probeFailure = "it must write and delete an object to learn whether the store keeps versions: "
+                probeFailure = "it must write, delete and list objects to learn whether the store keeps versions: "
                         + failed.getMessage();
             }
         }
@@ -135,7 +140,7 @@ final class TierErasure {
         dueMs = nowMs + RETRY_MS;
         runningLayout = wantedLayout;
         return garbage != null
-                ? new GarbageCheck(garbage, prefix)
+                ? new GarbageCheck(garbage, EraseJob.prefixes(row, prefix))
                 : new EraseJob(
                         row,
                         prefix,

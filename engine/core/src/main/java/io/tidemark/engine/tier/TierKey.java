@@ -3,6 +3,7 @@ package io.tidemark.engine.tier;
 
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Locale;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,12 @@ public record TierKey(String prefix, Kind kind, long version, long endOffset, lo
     }
 
     public static String prefix(String tierId, PartitionKey partition) {
-        return tierId + "/" + partition.topicId() + "/" + partition.partition() + "/";
+        return prefix(tierId, partition.topicId()) + partition.partition() + "/";
+    }
+
+    /** The same for all partitions of a topic. */
+    public static String prefix(String tierId, UUID topicId) {
+        return tierId + "/" + topicId + "/";
     }
 
     /** The first part of a prefix. */

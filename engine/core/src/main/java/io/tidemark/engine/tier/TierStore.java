@@ -33,6 +33,11 @@ public interface TierStore {
     /** Whether the store is known to keep every overwritten object as a version. It sends no request. */
     boolean keepsVersions();
 
+    /** Also asks the store for the versions under a prefix that are from before its versioning was turned off. */
+    default boolean mayHaveVersions(String prefix) throws TierException {
+        return keepsVersions();
+    }
+
     /** Reads a whole object; null if there is none. */
     default byte @Nullable [] find(String key) throws TierException {
         try {

@@ -122,7 +122,7 @@ final class AzureBucket implements Bucket {
 
     @Override
     public Page list(String prefix, @Nullable String token, int limit) {
-        PagedResponse<BlobItem> page = page(prefix, token, limit, false);
+        PagedResponse<BlobItem> page = page(prefix, token, limit, new BlobListDetails());
         return new Page(files(page).map(AzureBucket::entry).toList(), page.getContinuationToken());
     }
 
@@ -146,7 +146,8 @@ final class AzureBucket implements Bucket {
     /** Azure does not record when a blob was deleted, so its last version has no end. */
     @Override
     public Versions listVersions(String prefix, @Nullable String token) {
-        PagedResponse<BlobItem> page = page(prefix, token, ObjectStore.PAGE_MAX, true);
+        PagedResponse<BlobItem> page =
+                page(prefix, token, ObjectStore.PAGE_MAX, new BlobListDetails().setRetrieveVersions(true));
         List<Version> versions = files(page)
                 .map(blob -> new Version(
                         blob.getName(),
@@ -159,11 +160,26 @@ final class AzureBucket implements Bucket {
         return new Versions(versions, page.getContinuationToken());
     }
 
-    private PagedResponse<BlobItem> page(String prefix, @Nullable String token, int limit, boolean versions) {
+    @Override
+    public Hidden listHidden(String prefix, @Nullable String token) {
+        BlobListDetails all = new BlobListDetails()
+                .setRetrieveVersions(true)
+                .setRetrieveDeletedBlobs(true)
+                .setRetrieveSnapshots(true);
+        PagedResponse<BlobItem> page = page(prefix, token, ObjectStore.PAGE_MAX, all);
+        return new Hidden(
+                files(page)
+                        .anyMatch(blob -> blob.isDeleted()
+                                || blob.getSnapshot() != null
+                                || (blob.getVersionId() != null && !Boolean.TRUE.equals(blob.isCurrentVersion()))),
+                page.getContinuationToken());
+    }
+
+    private PagedResponse<BlobItem> page(String prefix, @Nullable String token, int limit, BlobListDetails details) {
         var options = new ListBlobsOptions()
                 .setPrefix(prefix)
                 .setMaxResultsPerPage(limit)
-                .setDetails(new BlobListDetails().setRetrieveMetadata(true).setRetrieveVersions(versions));
+                .setDetails(details.setRetrieveMetadata(true));
         return request(() -> container
                 .listBlobs(options, token, null)
                 .iterableByPage()

@@ -28,6 +28,9 @@ interface Bucket extends AutoCloseable {
     /** A page of versions. Those of one name may continue on the next page. */
     record Versions(List<Version> versions, @Nullable String nextToken) {}
 
+    /** Whether a page of a listing has data that is not an object's current content. */
+    record Hidden(boolean hasAny, @Nullable String nextToken) {}
+
     /** Creates the object unless it exists, and returns whether it did. The server verifies {@code md5}. */
     boolean create(String name, byte[] content, byte[] md5) throws IOException;
 
@@ -65,6 +68,11 @@ interface Bucket extends AutoCloseable {
     /** Whether a {@link #delete} has left data that the store removes by itself after some days. */
     default boolean softDeletes() {
         return false;
+    }
+
+    /** Searches for the data that the two methods above no longer show once its feature is turned off. */
+    default Hidden listHidden(String prefix, @Nullable String token) throws IOException {
+        return new Hidden(false, null);
     }
 
     @Override

@@ -168,6 +168,31 @@ final class CloudStore implements ObjectStore {
     }
 
     @Override
+    public boolean mayHaveDeletedData(String prefix) {
+        if (keepsDeletedData()) {
+            return true;
+        }
+        String token = null;
+        try {
+            do {
+                String from = token;
+                Bucket.Hidden page = call("list", prefix, () -> bucket.listHidden(uri.prefix() + prefix, from));
+                if (page.hasAny()) {
+                    return true;
+                }
+                token = "".equals(page.nextToken()) ? null : page.nextToken();
+            } while (token != null);
+            return false;
+        } catch (StoreException e) {
+            if (e.kind() == Kind.UNAVAILABLE) {
+                throw e;
+            }
+            // A store that refuses this listing has shown nothing, and no retry changes that.
+            return true;
+        }
+    }
+
+    @Override
     public void close() {
         requests.close();
         bucket.close();

@@ -151,10 +151,10 @@ final class GcsBucket implements Bucket {
         try {
             objects.delete(bucket, name).execute();
             if (!versioned && MonotonicClock.nowMs() >= checkDueMs) {
-                if (!softDeletes && isSoftDeleted(name)) {
+                if (!softDeletes && name.equals(firstSoftDeleted(name))) {
                     softDeletes = true;
                 }
-                if (lists(objects.list(bucket).setVersions(true), name)) {
+                if (name.equals(first(objects.list(bucket).setVersions(true), name))) {
                     versioned = true;
                 }
                 checkDueMs = MonotonicClock.nowMs() + CHECK_INTERVAL_MS;
@@ -164,23 +164,35 @@ final class GcsBucket implements Bucket {
         }
     }
 
-    private boolean isSoftDeleted(String name) throws IOException {
+    @Override
+    public Hidden listHidden(String prefix, @Nullable String token) throws IOException {
+        Versions page = listVersions(prefix, token);
         try {
-            return lists(objects.list(bucket).setSoftDeleted(true), name);
+            return new Hidden(
+                    page.versions().stream().anyMatch(version -> version.untilMs() != Long.MAX_VALUE)
+                            || (token == null && firstSoftDeleted(prefix) != null),
+                    page.nextToken());
+        } catch (HttpResponseException e) {
+            throw failure(e, false);
+        }
+    }
+
+    private @Nullable String firstSoftDeleted(String prefix) throws IOException {
+        try {
+            return first(objects.list(bucket).setSoftDeleted(true), prefix);
         } catch (HttpResponseException e) {
             // A bucket without a soft delete policy refuses that listing.
             if (e.getStatusCode() == 400) {
-                return false;
+                return null;
             }
             throw e;
         }
     }
 
-    private static boolean lists(Storage.Objects.List listing, String name) throws IOException {
+    private static @Nullable String first(Storage.Objects.List listing, String prefix) throws IOException {
         List<StorageObject> items =
-                listing.setPrefix(name).setMaxResults(1L).execute().getItems();
-        return items != null
-                && items.stream().anyMatch(object -> object.getName().equals(name));
+                listing.setPrefix(prefix).setMaxResults(1L).execute().getItems();
+        return items == null || items.isEmpty() ? null : items.get(0).getName();
     }
 
     @Override

@@ -98,6 +98,7 @@ final class S3Bucket implements Bucket {
         return unconditional;
     }
 
+    /** Versioning can only be suspended, and a deletion then still leaves a marker. */
     @Override
     public boolean keepsDeletedVersions() {
         return versioned;

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +151,58 @@ class VendorDefaultsTest {
             requests.write("write", () -> true);
 
             assertThat(requests.isBackingOff()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "''|false",
+                "<VersionId>2026-01-31T10:00:00.2000000Z</VersionId><IsCurrentVersion>true</IsCurrentVersion>|false",
+                "<VersionId>2026-01-31T10:00:00.2000000Z</VersionId>|true",
+                "<Snapshot>2026-01-31T10:00:00.2000000Z</Snapshot>|true",
+                "<Deleted>true</Deleted>|true"
+            })
+    void azureListsWhatItHasKeptFromEarlierSettings(String elements, boolean isKept) throws IOException {
+        FaultyProxy.Fault bucket = (request, next) -> {
+            boolean isLast = request.contains("marker=next");
+            boolean listsAll = Stream.of("versions", "deleted", "snapshots").allMatch(request::contains);
+            String blob = "<Blob><Name>a</Name>" + elements
+                    + "<Properties><Content-Length>1</Content-Length></Properties></Blob>";
+            return FaultyProxy.reply(
+                            XML,
+                            "<EnumerationResults><Blobs>" + (isLast && listsAll ? blob : "") + "</Blobs><NextMarker>"
+                                    + (isLast ? "" : "next") + "</NextMarker></EnumerationResults>")
+                    .respond(request, next);
+        };
+        assertThat(mayHaveDeletedData("azure", bucket)).isEqualTo(isKept);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"nothing,false", "versions,true", "softDeleted,true"})
+    void googleListsWhatItHasKeptFromEarlierSettings(String kind, boolean isKept) throws IOException {
+        FaultyProxy.Fault bucket = (request, next) -> {
+            String object = "{'name':'a','generation':'1','size':'1','timeCreated':'2026-01-31T10:00:00Z'";
+            String items = request.contains(kind + "=true")
+                    ? object + ",'timeDeleted':'2026-01-31T11:00:00Z'}"
+                    : request.contains("softDeleted=true") ? "" : object + "}";
+            return FaultyProxy.reply(JSON, ("{'kind':'storage#objects','items':[" + items + "]}").replace('\'', '"'))
+                    .respond(request, next);
+        };
+        assertThat(mayHaveDeletedData("gs", bucket)).isEqualTo(isKept);
+    }
+
+    @Test
+    void aRefusedListingShowsNoAbsence() throws IOException {
+        assertThat(mayHaveDeletedData("gs", FaultyProxy.reply("403 Forbidden", "")))
+                .isTrue();
+    }
+
+    private static boolean mayHaveDeletedData(String scheme, FaultyProxy.Fault bucket) throws IOException {
+        try (FaultyProxy server = serve(bucket);
+                ObjectStore store = new Loopback(scheme, server.port()).open(Loopback.BUCKET, "")) {
+            return store.mayHaveDeletedData("");
         }
     }
 }

@@ -11,6 +11,7 @@ import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicIds;
+import io.tidemark.backup.format.Layout;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.Retraction;
@@ -241,8 +242,9 @@ final class ChunkErasure {
         } else if (swept.refusedObjects() > 0) {
             return "the store has refused to delete replaced objects; prune again once their lock has ended";
         } else if (isOvertaking && isActive()) {
-            return "an earlier prune may still write a pack with the records; once it has ended, or after "
-                    + PackWrites.EXPIRY_MINUTES + " minutes, prune again, or repeat the erasure with --repeat";
+            return "a prune or backup that was replaced before its end may still write a pack with the records; "
+                    + PackWrites.EXPIRY_MINUTES
+                    + " minutes after that, prune again, or repeat the erasure with --repeat";
         }
         return hasUncommitted
                 ? "a running or interrupted backup has uncommitted packs or records; run it, and then repeat this command with --repeat"
@@ -252,7 +254,7 @@ final class ChunkErasure {
     /**
      * Call it after the sweep. Returns what the repository can confirm.
      *
-     * @param isOvertaking whether an earlier prune was still writing a pack when the sweep began
+     * @param isOvertaking whether a fenced writer was still writing a pack when the sweep began
      */
     Prune.Outcome finish(Prune.Result swept, Prune.Result whole, boolean isOvertaking) {
         String obstacle = obstacle(swept, whole.unreadablePacks(), isOvertaking);
@@ -260,13 +262,15 @@ final class ChunkErasure {
             snapshot.storage().store().deleteUnfinished();
             finishing.forEach(key -> snapshot.storage().create(key, new byte[0]));
         }
+        boolean hasDeleted =
+                !lastErasureMs.isEmpty() && snapshot.storage().store().mayHaveDeletedData(Layout.PACKS);
         Map<UUID, Prune.Erased> erased = new TreeMap<>();
         lastErasureMs.forEach((topicId, lastMs) -> {
             String reason = unfinished.containsKey(topicId)
                     ? unfinished.getOrDefault(topicId, "")
                     : isActive() && !obstacle.isEmpty()
                             ? obstacle
-                            : snapshot.storage().store().keepsDeletedData()
+                            : hasDeleted
                                     ? "the store keeps the replaced objects as versions or soft-deleted; dismiss it once they have expired"
                                     : "";
             erased.put(topicId, new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason));

@@ -161,6 +161,14 @@ public interface ObjectStore extends AutoCloseable {
         return keepsDeletedVersions();
     }
 
+    /**
+     * Like {@link #keepsDeletedData}, but also asks the store for what it has kept under a prefix from before its versioning or soft
+     * delete was turned off.
+     */
+    default boolean mayHaveDeletedData(String prefix) {
+        return keepsDeletedData();
+    }
+
     @Override
     default void close() {}
 }

@@ -137,6 +137,13 @@ class TierErasureTest {
     }
 
     @Test
+    void versionsFromBeforeVersioningWasTurnedOffKeepTheTierPending() {
+        cluster.store.keepOldVersions();
+        erase();
+        assertPendingForVersions();
+    }
+
+    @Test
     void anUploadOfTheFormerLeaderThatArrivesLateKeepsTheTierPending() throws TierException {
         String late = dataObjects().get(0);
         byte[] content = cluster.store.get(late);

@@ -43,6 +43,12 @@ public final class EraseJob implements TierJob {
         this.erasure = erasure;
     }
 
+    /** The partition's own prefix, and then those whose objects it has adopted. */
+    public static List<String> prefixes(TierRecord row, String prefix) {
+        return Stream.concat(Stream.of(prefix), row.getAdoptedPrefixesList().stream())
+                .toList();
+    }
+
     /** The keys of that garbage; null unless the job has found the row's own objects clean. */
     public @Nullable List<String> garbage() {
         return garbage;
@@ -65,10 +71,7 @@ public final class EraseJob implements TierJob {
             }
         }
         if (replaced == 0) {
-            garbage = eraser.unlisted(
-                    content,
-                    Stream.concat(Stream.of(prefix), row.getAdoptedPrefixesList().stream())
-                            .toList());
+            garbage = eraser.unlisted(content, prefixes(row, prefix));
             return new Done(null, null);
         }
         TierContent changed = root.finish(extents(tier), description, List.of(), content.getCompactedEndOffset());

@@ -46,6 +46,11 @@ final class GuardedStore implements TierStore {
     }
 
     @Override
+    public boolean mayHaveVersions(String prefix) throws TierException {
+        return call(() -> store.mayHaveVersions(prefix));
+    }
+
+    @Override
     public boolean keepsVersions() {
         return store.keepsVersions();
     }

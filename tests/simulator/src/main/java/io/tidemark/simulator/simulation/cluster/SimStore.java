@@ -21,6 +21,7 @@ public final class SimStore implements TierStore {
     private long deletions;
     private boolean keepsVersions;
     private boolean deletionsShowVersions;
+    private boolean hasOldVersions;
     private Predicate<String> isDenied = key -> false;
     private Consumer<String> afterPut = key -> {};
 
@@ -55,6 +56,11 @@ public final class SimStore implements TierStore {
     /** From now on, it reports to brokers that it is versioned. */
     public void keepVersions() {
         keepsVersions = true;
+    }
+
+    /** It was versioned once, which a broker learns only from a listing. */
+    public void keepOldVersions() {
+        hasOldVersions = true;
     }
 
     /** From now on, it is versioned, which a broker learns only from a deletion of its own. */
@@ -150,6 +156,11 @@ public final class SimStore implements TierStore {
         @Override
         public void replace(String key, byte[] content) throws TierException {
             put(key, content);
+        }
+
+        @Override
+        public boolean mayHaveVersions(String prefix) throws TierException {
+            return keepsVersions() || reach().hasOldVersions;
         }
 
         @Override
