@@ -6,6 +6,7 @@ import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -30,6 +31,9 @@ public final class ErasedCopies {
 
     /** Before the name of a purged topic that lacked an erasure. */
     public static final String PURGED = "remains-";
+
+    /** Before the tier id of a store that the cluster has replaced. It never confirms. */
+    public static final String STORE = "store-";
 
     /** Before an erasure's id: an operator vouches that this topic needs no search for it. */
     public static final String VOUCHED = "erasure-";
@@ -127,6 +131,11 @@ public final class ErasedCopies {
                 .mapToLong(ErasedCopy::getErasedUntilMs)
                 .min()
                 .orElse(0);
+    }
+
+    /** Whether a store has objects of the topic that no broker can delete, so that only a dismissal ends its row. */
+    public static boolean isKeptInStore(PurgedCopy copy) {
+        return copy.getTierKeepsVersions() || copy.getInReplacedStore();
     }
 
     /** Completes the reason of a copy that an erasure must search. */

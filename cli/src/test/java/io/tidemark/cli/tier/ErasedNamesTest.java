@@ -329,24 +329,45 @@ class ErasedNamesTest {
         }
     }
 
+    private void failBackWithDivergence(Site site, Site standby) {
+        create(site, "t");
+        write(site, "t", "ann", "v-secret");
+        standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
+        Site.eventually(() -> assertThat(standby.read("t")).hasSize(1));
+        Site.eventually(() -> {
+            try (Admin admin = Admin.create(site.cluster.clientConfig())) {
+                assertThat(admin.describeBackups().getStatusesList()).anyMatch(BackupStatus::hasMirror);
+            }
+        });
+        standby.run(0, "mirror pause dr");
+        write(site, "t", "ann", "v-secret");
+        standby.run("mirror failover dr --yes");
+        Site.eventually(() -> standby.run(0, "mirror failback dr --yes"));
+    }
+
+    @Test
+    @Tag("full")
+    void afterASwitchBackTheStandbyAlsoConfirmsForTheTopicThatWasSetAside() {
+        try (Site site = new Site(null);
+                Site standby = new Site(null)) {
+            failBackWithDivergence(site, standby);
+            Site.eventually(() -> site.run(0, "mirror switchover dr --yes"));
+
+            site.run(0, "topic erase t --key ann" + YES);
+
+            assertThat(site.run(0, WAIT)).containsPattern("t.diverged.1 +standby-\\S+ +clean");
+            assertThat(SECRET.filesUnder(standby.cluster.dataDirectory(1))).isEmpty();
+            site.run(0, "topic delete t.diverged.1 --purge");
+            site.run(0, "topic erasures");
+        }
+    }
+
     @Test
     @Tag("full")
     void aTopicThatAFailbackHasSetAsideSaysHowItsFormerStandbyIsCleared() {
         try (Site site = new Site(null);
                 Site standby = new Site(null)) {
-            create(site, "t");
-            write(site, "t", "ann", "v-secret");
-            standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
-            Site.eventually(() -> assertThat(standby.read("t")).hasSize(1));
-            Site.eventually(() -> {
-                try (Admin admin = Admin.create(site.cluster.clientConfig())) {
-                    assertThat(admin.describeBackups().getStatusesList()).anyMatch(BackupStatus::hasMirror);
-                }
-            });
-            standby.run(0, "mirror pause dr");
-            write(site, "t", "ann", "v-secret");
-            standby.run("mirror failover dr --yes");
-            Site.eventually(() -> standby.run(0, "mirror failback dr --yes"));
+            failBackWithDivergence(site, standby);
             String repeat = Site.repeat(standby.run(0, "topic erase t --key ann" + YES));
             Site.eventually(() -> assertThat(site.run("topic erase t.diverged.1 --key ann" + repeat + YES)
                             .out())

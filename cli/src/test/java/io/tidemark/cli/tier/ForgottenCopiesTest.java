@@ -15,8 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,16 +71,81 @@ class ForgottenCopiesTest {
         try (Site site = new Site(null)) {
             restore(site, "", 2);
             eraseAllButTheDeletedCopy(site);
-            Path segment = SECRET.filesUnder(site.cluster.dataDirectory(1)).stream()
-                    .filter(file -> file.toString().contains("/copy-0."))
-                    .findFirst()
-                    .orElseThrow();
-            Path stray = Files.createDirectory(Path.of(segment.getParent() + ".stray"));
-            Files.copy(segment, stray.resolve(segment.getFileName()));
+            leaveStray(site, log -> log);
             site.run(0, "topic delete copy --purge");
 
             site.run(0, WAIT);
             assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+        }
+    }
+
+    /** Copies the log of the restored topic, as a quarantine would leave it. */
+    private static Path leaveStray(Site site, UnaryOperator<String> name) throws IOException {
+        Path segment = SECRET.filesUnder(site.cluster.dataDirectory(1)).stream()
+                .filter(file -> file.toString().contains("/copy-0."))
+                .findFirst()
+                .orElseThrow();
+        Path log = segment.getParent();
+        Path stray = Files.createDirectory(
+                log.resolveSibling(name.apply(log.getFileName().toString()) + ".stray"));
+        Files.copy(segment, stray.resolve(segment.getFileName()));
+        return stray;
+    }
+
+    @Test
+    void theStrayLogsOfACopyThatWasPurgedEarlierGoWithTheErasure() throws IOException {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            Path stray = leaveStray(site, log -> log);
+            site.run(0, "topic delete copy --purge");
+            site.run(0, "topic create other --partitions 1");
+            site.write("other", "k-other", 1);
+            site.run(0, "topic erase other --key k-other0" + YES);
+            site.run(0, WAIT);
+            assertThat(stray).exists();
+
+            site.run(0, ERASE + " --repo " + directory);
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStrayLogOfAnUnknownTopicIsKeptAndPending(@TempDir Path elsewhere) throws IOException {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            Path stray = leaveStray(site, log -> "forgotten-0." + new UUID(5, 5));
+            site.run(0, ERASE + " --repo " + directory);
+
+            Site.eventually(() -> assertThat(site.run(3, "topic erasures")).contains("forgotten-0."));
+            Files.move(stray, elsewhere.resolve("stray"));
+            site.run(0, WAIT);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aReplacedStoreIsPendingUntilItIsDismissed(@TempDir Path store, @TempDir Path next) {
+        try (Site site = new Site(store)) {
+            restore(site, Site.TIERED, 20);
+            site.awaitRemote("t", 0, 1);
+            site.awaitRemote("copy", 0, 1);
+            site.cluster.stop(1);
+            site.cluster.start(1, Map.of("remote.log.storage.url", next.toString()));
+            site.cluster.awaitReady();
+            site.run(0, "topic delete copy --purge");
+            site.run(
+                    0, "topic alter t --yes --set remote.storage.enable=false --set remote.log.delete.on.disable=true");
+            Site.eventually(() -> site.run(0, "tier init --yes"));
+            site.run(0, ERASE + " --repo " + directory);
+
+            String listing = site.run(3, WAIT);
+            assertThat(SECRET.filesUnder(store)).isNotEmpty();
+            assertThat(listing).containsPattern("replicas +clean").containsPattern("remains-copy +pending");
+            site.run(3, WAIT + " --yes --dismiss remains-copy");
+            site.run(0, WAIT + " --yes --dismiss " + listing.replaceFirst("(?s).* (store-\\S+).*", "$1"));
         }
     }
 

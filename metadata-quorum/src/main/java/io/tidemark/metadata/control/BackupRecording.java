@@ -11,6 +11,7 @@ import io.tidemark.v1.RestoreDrillResult;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -63,6 +64,11 @@ final class BackupRecording {
             }
         }
         rows.values().forEach(row -> cluster.put(BackupCommands.TABLE, row));
+        command.results().stream()
+                .filter(result -> result.erased() != null)
+                .map(result -> cluster.liveTopic(result.topicId()))
+                .filter(Objects::nonNull)
+                .forEach(topic -> FormerStandbys.onReport(cluster, topic));
         return cluster.done();
     }
 

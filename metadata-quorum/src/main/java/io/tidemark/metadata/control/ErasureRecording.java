@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.Retraction;
@@ -124,6 +125,25 @@ final class ErasureRecording {
         return cluster.before().rows(BackupCommands.TABLE).getOrDefault(topicId, BackupStatus.getDefaultInstance());
     }
 
+    /** Adds a store that the cluster has replaced to the topic's copies. */
+    static void keepStore(ClusterDraft cluster, UUID topicId, String tierId) {
+        ErasedCopy.Builder store = ErasedCopy.newBuilder()
+                .setName(ErasedCopies.STORE + tierId)
+                .setReason("'tidemark tier init' has replaced that store; delete its objects under " + tierId
+                        + "/, and dismiss it");
+        cluster.put(BackupCommands.TABLE, with(rowOf(cluster, topicId), store));
+    }
+
+    /** The topic's row in the draft; a new one if it has none. */
+    static BackupStatus rowOf(ClusterDraft cluster, UUID topicId) {
+        return cluster.rows(BackupCommands.TABLE)
+                .getOrDefault(
+                        topicId,
+                        BackupStatus.newBuilder()
+                                .setTopicId(Uuids.toBytes(topicId))
+                                .build());
+    }
+
     /** Takes a report on a topic that is gone. */
     static void recordPurged(ClusterDraft cluster, UUID topicId, ErasedCopy report) {
         PurgedCopies.record(cluster, topicId, report);
@@ -145,7 +165,7 @@ final class ErasureRecording {
         }
     }
 
-    private static BackupStatus with(BackupStatus row, ErasedCopy.Builder copy) {
+    static BackupStatus with(BackupStatus row, ErasedCopy.Builder copy) {
         List<ErasedCopy> all = new ArrayList<>(row.getCopiesList());
         boolean isKnown = all.removeIf(other -> other.getName().equals(copy.getName()))
                 || ErasedCopies.withReceipts(row).contains(copy.getName());

@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
 import io.tidemark.wire.ErasedCopies;
@@ -42,12 +41,7 @@ final class OldSources {
         if (isLastSource || clusterId.isEmpty() || cluster.before().featureLevel() < FeatureLevel.SAFE_DEFAULTS) {
             return;
         }
-        BackupStatus row = cluster.rows(BackupCommands.TABLE)
-                .getOrDefault(
-                        topic.topicId(),
-                        BackupStatus.newBuilder()
-                                .setTopicId(Uuids.toBytes(topic.topicId()))
-                                .build());
+        BackupStatus row = ErasureRecording.rowOf(cluster, topic.topicId());
         cluster.put(BackupCommands.TABLE, ErasedCopies.withSource(row, clusterId));
     }
 }

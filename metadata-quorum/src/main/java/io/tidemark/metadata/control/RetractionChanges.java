@@ -38,6 +38,7 @@ final class RetractionChanges {
     private final ClusterDraft cluster;
     private final ChangeRetractions change;
     private final List<Retraction> forgotten = new ArrayList<>();
+    private final List<Retraction> newErasures = new ArrayList<>();
 
     private RetractionChanges(ClusterDraft cluster, ChangeRetractions change) {
         this.cluster = cluster;
@@ -93,11 +94,12 @@ final class RetractionChanges {
                 return refuse("topic " + topic.name() + ": " + problem);
             }
         }
-        if (addsErasure() && RetiredRetractions.isFull(cluster.before())) {
+        if (!newErasures.isEmpty() && RetiredRetractions.isFull(cluster.before())) {
             return refuse("too many erasures of purged topics are pending; check the copies that 'tidemark topic"
                     + " erasures' lists for them, and vouch for those with --dismiss");
         }
         RetiredRetractions.retire(cluster, forgotten);
+        PurgedCopies.onErasures(cluster, newErasures);
         return exceedsLimits() ? refuse(RetractedSpans.NO_ROOM) : cluster.done();
     }
 
@@ -240,6 +242,7 @@ final class RetractionChanges {
                     + " and cannot be undone";
         } else if (row.getErased() && !wasErased) {
             ErasureRecording.onNewErasure(cluster, Uuids.of(row.getTopicId()), row.getTimeMs());
+            newErasures.add(row);
         }
         cluster.put(Retractions.TABLE, row.toBuilder().clearTopic().build());
         return null;
@@ -258,12 +261,6 @@ final class RetractionChanges {
                 && span.getLeaderEpoch() >= 0
                 && span.getArrivedFromMs() >= 0
                 && span.getArrivedFromMs() <= span.getArrivedUntilMs();
-    }
-
-    private boolean addsErasure() {
-        return cluster.rows(Retractions.TABLE).entrySet().stream()
-                .anyMatch(row -> row.getValue().getErased()
-                        && !cluster.before().rows(Retractions.TABLE).containsKey(row.getKey()));
     }
 
     /** A change that adds no span or row always passes, so that a full table can be emptied. */

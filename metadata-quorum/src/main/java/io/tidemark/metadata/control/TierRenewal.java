@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierIdentity;
@@ -24,6 +25,9 @@ final class TierRenewal {
                 : "the cluster's tier id has changed meanwhile; repeat the command";
         if (problem != null) {
             return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, problem);
+        }
+        if (image.featureLevel() >= FeatureLevel.SAFE_DEFAULTS) {
+            PurgedCopies.onNewStore(cluster);
         }
         cluster.put(
                 Tiers.IDENTITY,

@@ -50,18 +50,19 @@ public final class Erasures {
 
     /** Decides which topics lack the erasures, also those of purged topics. */
     public static ErasureCoverage coverage(ClusterImage image) {
-        Map<Boolean, List<TopicDescription>> byDeleted = image.topics().values().stream()
-                .collect(Collectors.partitioningBy(
-                        TopicImage::isDeleted,
-                        Collectors.mapping(
-                                topic -> TopicDescription.newBuilder()
-                                        .setName(topic.name())
-                                        .setTopicId(Uuids.toBytes(topic.topicId()))
-                                        .setStatus(topic.status())
-                                        .build(),
-                                Collectors.toList())));
-        return new ErasureCoverage(
-                byDeleted.getOrDefault(false, List.of()), byDeleted.getOrDefault(true, List.of()), withRetired(image));
+        return new ErasureCoverage(describe(image, false), describe(image, true), withRetired(image));
+    }
+
+    /** The deleted topics or the others, without partitions. */
+    public static List<TopicDescription> describe(ClusterImage image, boolean deleted) {
+        return image.topics().values().stream()
+                .filter(topic -> topic.isDeleted() == deleted)
+                .map(topic -> TopicDescription.newBuilder()
+                        .setName(topic.name())
+                        .setTopicId(Uuids.toBytes(topic.topicId()))
+                        .setStatus(topic.status())
+                        .build())
+                .toList();
     }
 
     /** The time of the latest one; 0 if there is none. */

@@ -293,4 +293,52 @@ class ErasureRecordingTest {
         confirm("standby-east/dr");
         assertThat(isConfirmed()).as("once it mirrors this cluster").isTrue();
     }
+
+    private UUID purge(String name, int number) {
+        UUID id = new UUID(9, number);
+        cluster.ok(new ClusterCommand.CreateTopic(name, id, 1, 1, TestCluster.configs(), List.of()));
+        cluster.ok(new ClusterCommand.DeleteTopic(id, 0L));
+        return id;
+    }
+
+    @Test
+    void onlyThePurgedTopicsThatLackAnErasureOutlastTheLimit() {
+        UUID copy = purgeCopy();
+        List<UUID> others = IntStream.rangeClosed(0, PurgedCopies.IDLE_MAX)
+                .mapToObj(number -> purge("other", number))
+                .toList();
+
+        assertThat(cluster.image.rows(BackupCommands.PURGED))
+                .hasSize(PurgedCopies.IDLE_MAX + 1)
+                .containsKey(copy)
+                .doesNotContainKey(others.get(0));
+    }
+
+    private long asideUntilMs(UUID aside) {
+        return ErasedCopies.named(
+                        Objects.requireNonNull(
+                                cluster.image.rows(BackupCommands.TABLE).get(aside)),
+                        "standby-west/dr")
+                .getErasedUntilMs();
+    }
+
+    @Test
+    void aStandbyConfirmsForATopicThatWasSetAsideOnlyTheErasuresOfItsSuccessor() {
+        UUID aside = new UUID(8, 8);
+        cluster.ok(new ClusterCommand.CreateTopic("orders.diverged.1", aside, 1, 1, TestCluster.configs(), List.of()));
+        record(Result.of(
+                aside, ErasedCopy.newBuilder().setName("standby-west/dr").build()));
+        for (String id : List.of("first", "own")) {
+            change(
+                    RetractionChange.RETRACTION_CHANGE_RETRACT,
+                    erasure(id).toBuilder().setTopicId(Uuids.toBytes(aside)).build());
+        }
+        List<Retraction> rows = Erasures.of(cluster.image, aside);
+
+        confirm("standby-east/dr");
+        assertThat(asideUntilMs(aside)).isLessThan(rows.get(0).getTimeMs());
+        confirm("standby-west/dr");
+        assertThat(asideUntilMs(aside))
+                .isBetween(rows.get(0).getTimeMs(), rows.get(1).getTimeMs() - 1);
+    }
 }

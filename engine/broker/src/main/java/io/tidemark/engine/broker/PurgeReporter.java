@@ -6,6 +6,7 @@ import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.runtime.PartitionEngine;
 import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.engine.tier.TierException;
+import io.tidemark.engine.tier.TierKey;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.ClusterImage;
@@ -15,6 +16,7 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.PurgedCopy;
 import io.tidemark.wire.ErasedCopies;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,11 +32,12 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes what is left of the topics in {@link BackupCommands#PURGED}, and tells the controller. Has its own thread, since a disk can hang. */
+/** Removes what is left of the purged topics that lack an erasure, and tells the controller. Has its own thread, since a disk can hang. */
 final class PurgeReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeReporter.class);
     private static final long TICK_MS = 500;
     private static final long TIMEOUT_MS = 5_000;
+    private static final int REPORTS_MAX = 200;
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-purge-report"));
@@ -64,29 +67,31 @@ final class PurgeReporter implements AutoCloseable {
         Map<UUID, PurgedCopy> purged = image.rows(BackupCommands.PURGED);
         wipes.keySet().retainAll(purged.keySet());
         warned.retainAll(purged.keySet());
+        List<BackupCommands.Result> reports = new ArrayList<>();
         for (PurgedCopy copy : purged.values()) {
             UUID topicId = Uuids.of(copy.getTopicId());
             try {
-                if (isDue(image, copy) && isGone(image, topicId)) {
-                    report(topicId, copy.getTiered() && tiers.attached().store().keepsVersions());
+                if (reports.size() < REPORTS_MAX && isDue(image, copy) && isGone(image, topicId)) {
+                    reports.add(BackupCommands.Result.of(topicId, report(image, copy)));
                 }
-            } catch (InterruptedException closed) {
-                Thread.currentThread().interrupt();
-                return;
-            } catch (IOException | TierException | ExecutionException | RuntimeException failed) {
+            } catch (IOException | TierException | RuntimeException failed) {
                 if (warned.add(topicId)) {
                     LOG.warn("Failed to confirm the purge of {}; retrying: {}", copy.getTopic(), failed.toString());
                 }
             }
+        }
+        if (!reports.isEmpty()) {
+            submit(reports);
         }
     }
 
     /** A report is repeated if the last broker that the controller has waited for was unregistered. */
     private boolean isDue(ClusterImage image, PurgedCopy copy) {
         List<Integer> clean = copy.getCleanBrokerIdsList();
-        return image.brokers().containsKey(brokerId)
+        return copy.getOriginalIdsCount() > 0
+                && image.brokers().containsKey(brokerId)
                 && (!clean.contains(brokerId)
-                        || (clean.containsAll(image.brokers().keySet()) && !copy.getTierKeepsVersions()));
+                        || (clean.containsAll(image.brokers().keySet()) && !ErasedCopies.isKeptInStore(copy)));
     }
 
     /** A row of the tier outlives its topic until the objects are deleted. */
@@ -96,16 +101,25 @@ final class PurgeReporter implements AutoCloseable {
                 && Tiers.rowsOf(image.rows(Tiers.TABLE), topicId).isEmpty();
     }
 
-    private void report(UUID topicId, boolean tierKeepsVersions) throws InterruptedException, ExecutionException {
-        ErasedCopy report = ErasedCopy.newBuilder()
+    private ErasedCopy report(ClusterImage image, PurgedCopy copy) throws TierException {
+        String prefix = TierKey.prefix(Tiers.id(image), Uuids.of(copy.getTopicId()));
+        return ErasedCopy.newBuilder()
                 .setName(ErasedCopies.BROKER + brokerId)
-                .setTierKeepsVersions(tierKeepsVersions)
+                .setTierKeepsVersions(
+                        copy.getTiered() && tiers.attached().store().mayHaveVersions(prefix))
                 .build();
-        var unused = metadata.submit(
-                        new BackupCommands.RecordBackups(List.of(BackupCommands.Result.of(topicId, report))),
-                        TIMEOUT_MS)
-                .toCompletableFuture()
-                .get();
+    }
+
+    private void submit(List<BackupCommands.Result> reports) {
+        try {
+            var unused = metadata.submit(new BackupCommands.RecordBackups(reports), TIMEOUT_MS)
+                    .toCompletableFuture()
+                    .get();
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | RuntimeException failed) {
+            LOG.debug("Failed to report purged topics; retrying: {}", failed.toString());
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 
 /** Opens the logs of one data directory. Different partitions may be opened from different threads at the same time. */
 public interface LogStore extends AutoCloseable {
@@ -109,6 +110,11 @@ public interface LogStore extends AutoCloseable {
      * its records, but belongs to no open log of an assigned partition; empty if there is none.
      */
     default String deleteRemnants(UUID topicId, long untilMs, IntPredicate isAssigned) throws IOException {
+        return "";
+    }
+
+    /** The name of a log, quarantined or not, whose topic is not among the known ones; empty if there is none. */
+    default String findUnknown(Predicate<UUID> isKnown) throws IOException {
         return "";
     }
 }

@@ -168,6 +168,14 @@ final class BrokerErasures {
                         + " may have the records. A removed replica goes by itself; delete a quarantined file once its"
                         + " partition is complete";
             }
+            ClusterImage image = metadata.image();
+            String unknown = store.findUnknown(id -> image.topics().containsKey(id)
+                    || image.rows(BackupCommands.PURGED).containsKey(id));
+            if (!unknown.isEmpty()) {
+                return unknown
+                        + " belongs to no topic that the cluster knows, so it may be a copy; delete it, or move it"
+                        + " away if 'tidemark log dump' shows other records";
+            }
         } catch (IOException failed) {
             return "its log directories cannot be searched: " + failed;
         }

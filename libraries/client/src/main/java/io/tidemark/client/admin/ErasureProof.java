@@ -38,6 +38,9 @@ public final class ErasureProof {
     private static final String VERSIONS =
             "the tier's store keeps its deleted objects as versions or soft-deleted; dismiss it once they have expired";
 
+    private static final String REPLACED =
+            "it had objects in a store that 'tidemark tier init' has replaced; delete that store, and dismiss this";
+
     private static final String TOPIC = "topic-";
     private static final String DISMISSED = "dismissed";
     private static final String CLEAN = "clean";
@@ -68,7 +71,9 @@ public final class ErasureProof {
         /** Whether it is pending, and removes the bytes by itself. */
         public boolean isAdvancing() {
             return canHurry()
-                    || (state.equals(PENDING) && name.startsWith(ErasedCopies.PURGED) && !reason.equals(VERSIONS));
+                    || (state.equals(PENDING)
+                            && name.startsWith(ErasedCopies.PURGED)
+                            && !List.of(VERSIONS, REPLACED).contains(reason));
         }
 
         private boolean canHurry() {
@@ -202,7 +207,7 @@ public final class ErasureProof {
         return Stream.of(
                         reporting(row).stream(),
                         coverage.lacking(row).map(topic -> otherTopic(row, topic)),
-                        purged(row).map(this::remains))
+                        purged(row).map(this::remains).distinct())
                 .flatMap(copies -> copies)
                 .toList();
     }
@@ -219,10 +224,11 @@ public final class ErasureProof {
         String reason = "the topic is purged, but brokers " + awaited + " have not confirmed that its files"
                 + (copy.getTiered() ? " and its objects in the tier" : "")
                 + " are gone; start or unregister a broker that is down";
+        String kept = copy.getInReplacedStore() ? REPLACED : VERSIONS;
         return new Copy(
                 ErasedCopies.PURGED + copy.getTopic(),
                 PENDING,
-                awaited.isEmpty() && copy.getTierKeepsVersions() ? VERSIONS : reason);
+                awaited.isEmpty() && ErasedCopies.isKeptInStore(copy) ? kept : reason);
     }
 
     private Copy otherTopic(Retraction row, TopicDescription topic) {

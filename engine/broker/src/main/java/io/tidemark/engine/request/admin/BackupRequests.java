@@ -131,7 +131,9 @@ public final class BackupRequests {
                                         retractionTimes(image, status).max().orElse(0))
                                 .build())
                         .toList())
-                .addAllPurgedCopies(image.rows(BackupCommands.PURGED).values())
+                .addAllPurgedCopies(image.rows(BackupCommands.PURGED).values().stream()
+                        .filter(copy -> copy.getOriginalIdsCount() > 0)
+                        .toList())
                 .setWallTimeMs(backend.snapshot().get().wallMs())
                 .build();
     }

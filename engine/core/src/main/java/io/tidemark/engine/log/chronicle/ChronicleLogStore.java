@@ -41,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -373,6 +374,11 @@ public final class ChronicleLogStore implements LogStore {
             ChronicleLog log = opening == null ? null : opening.log;
             return isAssigned.test(partition) && log != null && !log.repair().mayHaveGaps();
         });
+    }
+
+    @Override
+    public String findUnknown(Predicate<UUID> isKnown) throws IOException {
+        return Remnants.findUnknown(directory, isKnown);
     }
 
     /** Forgets and returns the directory of a closed log that is about to be renamed; null if there is none. */

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -48,6 +49,17 @@ final class Remnants {
             }
         }
         return left;
+    }
+
+    static String findUnknown(Path directory, Predicate<UUID> isKnown) throws IOException {
+        for (Path path : children(directory)) {
+            String name = path.getFileName().toString();
+            StoredLog log = LogDirectory.parseAlsoAside(name);
+            if (log != null && !isKnown.test(log.topicId())) {
+                return name;
+            }
+        }
+        return "";
     }
 
     /**
