@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Reads and writes the warnings of plans and links. Each is there twice: as a record, and as a sentence for older releases. */
+/** Reads and writes the warnings of plans and links. Each is there twice: as a record, and as a sentence for peers without codes. */
 public final class MirrorWarnings {
     private static final int SUBJECTS_MAX = 20;
 

@@ -137,7 +137,7 @@ public enum WarningCode {
     RETRACTIONS_DIFFER(WARNING_SEVERITY_WARNING),
     /** The source has something that the link leaves out. The subject is the kind of thing. */
     LEFT_OUT(WARNING_SEVERITY_WARNING),
-    /** The link failed over on an earlier release, which could not list what it left out. */
+    /** The link's failover has stored no list of what it left out. */
     LEFT_OUT_UNKNOWN(WARNING_SEVERITY_INFO),
     /** The writes to these topics stay on the source. Do not move a bootstrap name that their clients use. */
     TOPICS_STAY(WARNING_SEVERITY_WARNING),
@@ -178,7 +178,7 @@ public enum WarningCode {
     TOPIC_NO_LONGER_COPIED(WARNING_SEVERITY_WARNING),
     /** A copy that leaves its link without a switch shows all its records, even those of incomplete transactions. */
     COPY_LEAVES_LINK(WARNING_SEVERITY_WARNING),
-    /** An earlier release stored the warning without a code. Read the message. */
+    /** The warning was stored without a code. Read the message. */
     UNCLASSIFIED(WARNING_SEVERITY_WARNING),
 
     // ## Stopped copies

@@ -19,7 +19,7 @@ import io.tidemark.v1.PartitionFork;
 import io.tidemark.wire.TopicStates;
 import org.jspecify.annotations.Nullable;
 
-/** Stores cuts and voids. Voters of an earlier release ignore these fields, so nothing happens below their feature level. */
+/** Stores cuts and voids. Nothing happens below their feature level, at which a voter may ignore these fields. */
 final class CutChanges {
     private CutChanges() {}
 

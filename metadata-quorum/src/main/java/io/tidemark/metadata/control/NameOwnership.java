@@ -20,7 +20,7 @@ import io.tidemark.v1.MirrorName;
 import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.TopicAlteration;
 
-/** Stores and enforces {@link OwnedNames}. Voters of an earlier release do neither, so nothing happens below their feature level. */
+/** Stores and enforces {@link OwnedNames}. Nothing happens below their feature level, at which a voter may do neither. */
 final class NameOwnership {
     private static final int FENCES_MAX = 64;
 

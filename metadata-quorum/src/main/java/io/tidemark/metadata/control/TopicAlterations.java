@@ -91,7 +91,7 @@ final class TopicAlterations {
         return cluster.done();
     }
 
-    /** Voters of an earlier release ignore these fields, and every voter must decide alike. */
+    /** Below their feature level a voter may ignore these fields, and every voter must decide alike. */
     private TopicAlteration supported(TopicAlteration alteration) {
         int level = cluster.before().featureLevel();
         TopicAlteration.Builder known = alteration.toBuilder();

@@ -28,8 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Version 2 is written only for a log that has had transactions. It appends each producer's {@link ProducerTransaction}
  * and the {@code MarkerIndex}.
  *
- * <p>The producers of recently imported batches follow as a snapshot of their own, if there are any. Earlier releases stop reading
- * before it.
+ * <p>The producers of recently imported batches follow as a snapshot of their own, if there are any. A reader may stop before it.
  */
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);

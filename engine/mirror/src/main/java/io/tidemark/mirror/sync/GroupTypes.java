@@ -17,7 +17,7 @@ public final class GroupTypes {
     public static String obstacle(List<SourceOffset> offsets, DescribeGroupResponse local) {
         boolean isShare = offsets.stream().anyMatch(offset -> offset.share() != null);
         boolean exists = local.getOffsetsCount() > 0 || !local.getProtocol().isEmpty();
-        // The coordinator converts what an older release has copied as a consumer group.
+        // The coordinator converts a share group whose stored copy is a consumer group.
         boolean isConverted = isShare
                 && local.getOffsetsCount() > 0
                 && local.getOffsetsList().stream().allMatch(CommittedOffset::getMirrored);

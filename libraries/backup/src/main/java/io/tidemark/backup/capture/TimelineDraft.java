@@ -80,7 +80,7 @@ final class TimelineDraft {
         Timeline.Transactions seen = timeline.resume().transactions();
         offsets = new OffsetsLog(seen == null ? Collections.emptyMap() : seen.pendingOffsets());
         misdated = new DoubtfulTimes(seen == null ? List.of() : seen.misdated());
-        // Older releases record both causes without their times.
+        // A stored timeline can have both causes without their times.
         filtered = new DoubtfulTimes(
                 seen == null || !seen.filtered()
                         ? List.of()

@@ -19,7 +19,7 @@ public record GroupSnapshot(List<Part> parts) {
      * @param lastArrivalMs the latest arrival time of those records
      * @param offsets the last record value for each key, both in Base64
      * @param earlyCommitMs the latest commit time among those records, if it is further past their last arrival than clocks may
-     *     differ; otherwise null, as it is in the snapshots of older releases
+     *     differ; null otherwise, or if the snapshot does not record it
      */
     public record Part(
             int timelineId,

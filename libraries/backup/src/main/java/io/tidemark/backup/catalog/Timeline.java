@@ -41,7 +41,7 @@ public record Timeline(
      * @param lastBatch null if there is none, or if the timeline is of format version 1
      * @param transactions null if no transaction has written to the timeline
      * @param approximateTimes the times at which the batches below the approximate end offset may have arrived; null if there are
-     *     none, or if an older release wrote the timeline, in which case they may have arrived at any time
+     *     none, or if the timeline does not record them, in which case they may have arrived at any time
      * @param unread null if the backup knows of no time at which the source could have lost records unread
      */
     public record Resume(
@@ -138,8 +138,8 @@ public record Timeline(
      * @param forked whether the source may have lost this history. Other partitions can then have records after {@code
      *     sharedUntilMs} from the history that replaced it.
      * @param filteredTimes when {@code filtered} applies; null for all times
-     * @param lastLateMs the arrival time of the last record that was later than clocks may differ; null if there was none, or if an
-     *     older release wrote the timeline
+     * @param lastLateMs the arrival time of the last record that was later than clocks may differ; null if there was none, or if the
+     *     timeline does not record it
      */
     public record Transactions(
             long latenessMs,

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class KafkaShareAdminTest {
     private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
 
+    /** KAFKA-20034. */
     @Test
     void theLagIsKnownAfterAResetAndFallsWithAccepts() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.of(2, Map.of("offsets.topic.num.partitions", "1"))) {

@@ -140,7 +140,7 @@ final class Coverage {
         }
         for (ReplicaError error : ReplicaError.values()) {
             // CORRUPT_BATCH needs a read of real files, since simulated logs are never corrupted in place.
-            // DUPLICATE_SEQUENCE needs producer state without digests, as an earlier release leaves it.
+            // DUPLICATE_SEQUENCE needs producer state that was stored without digests.
             // INVALID_PRODUCER_ID_MAPPING needs a mirror with more producers than any simulation has.
             if (error != ReplicaError.CORRUPT_BATCH
                     && error != ReplicaError.INVALID_TRANSACTION_STATE

@@ -109,7 +109,7 @@ public final class CoordinatorTopic {
                 : new ClusterCommand.ReassignPartitions(changes);
     }
 
-    /** Earlier releases stored min.insync.replicas=1 with an offsets topic that they created on a single broker. */
+    /** A stored offsets topic that was created on a single broker can have min.insync.replicas=1 as its own config. */
     private static boolean hasSingleReplicaMinimum(TopicImage topic) {
         return "1".equals(topic.configs().get(MIN_ISR))
                 && topic.partitions().stream().allMatch(each -> each.replicas().size() == 1);
