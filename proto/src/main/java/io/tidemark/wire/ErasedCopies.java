@@ -38,6 +38,11 @@ public final class ErasedCopies {
     /** Before an erasure's id: an operator vouches that this topic needs no search for it. */
     public static final String VOUCHED = "erasure-";
 
+    /** Why a tier or a repository stays pending after its objects are deleted. */
+    public static final String VERSIONS =
+            "the store keeps the deleted objects as versions or soft-deleted, or refuses to"
+                    + " list those; dismiss it once they have expired";
+
     public static final int REASON_MAX_CHARS = 500;
 
     private ErasedCopies() {}

@@ -93,9 +93,7 @@ final class ErasureRecording {
         long lastMs = Erasures.lastMs(erasures);
         ErasedCopy.Builder tier = ErasedCopies.named(row, ErasedCopies.TIER).toBuilder();
         if (reports.stream().anyMatch(ErasedCopy::getTierKeepsVersions)) {
-            tier.clearDismissed()
-                    .setReason(
-                            "the store keeps the replaced objects as versions or soft-deleted; dismiss it once they have expired");
+            tier.clearDismissed().setReason(ErasedCopies.VERSIONS);
         } else {
             tier.clearReason().setErasedUntilMs(lastMs);
         }

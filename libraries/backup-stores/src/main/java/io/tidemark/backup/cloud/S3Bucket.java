@@ -24,6 +24,7 @@ import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.retries.api.RetryToken;
 import software.amazon.awssdk.retries.api.TokenAcquisitionFailedException;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 
 /** A bucket of Amazon S3 or a compatible store. */
 final class S3Bucket implements Bucket {
@@ -98,7 +99,6 @@ final class S3Bucket implements Bucket {
         return unconditional;
     }
 
-    /** Versioning can only be suspended, and a deletion then still leaves a marker. */
     @Override
     public boolean keepsDeletedVersions() {
         return versioned;
@@ -115,15 +115,8 @@ final class S3Bucket implements Bucket {
 
     @Override
     public Versions listVersions(String prefix, @Nullable String token) {
-        String[] markers = token == null ? new String[2] : token.split(" ", 2);
         try {
-            var page = client.listObjectVersions(list -> list.bucket(bucket)
-                    .prefix(prefix)
-                    .keyMarker(markers[1])
-                    .versionIdMarker("".equals(markers[0]) ? null : markers[0]));
-            if (page.isTruncated() == null || (page.isTruncated() && page.nextKeyMarker() == null)) {
-                throw new RequestFailure(Kind.UNAVAILABLE, "the response is not a complete listing of versions", null);
-            }
+            var page = versionsPage(prefix, token);
             List<Version> versions = new ArrayList<>();
             page.versions()
                     .forEach(object -> versions.add(new Version(
@@ -142,14 +135,44 @@ final class S3Bucket implements Bucket {
                             Long.MAX_VALUE,
                             true)));
             versions.sort(Comparator.comparing(Version::name));
-            return new Versions(
-                    versions,
-                    page.isTruncated()
-                            ? Objects.toString(page.nextVersionIdMarker(), "") + " " + page.nextKeyMarker()
-                            : null);
+            return new Versions(versions, nextToken(page));
         } catch (AwsServiceException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    public Hidden listHidden(String prefix, @Nullable String token) {
+        try {
+            var page = versionsPage(prefix, token);
+            return new Hidden(
+                    page.versions().stream().anyMatch(version -> !Boolean.TRUE.equals(version.isLatest())),
+                    nextToken(page));
+        } catch (AwsServiceException e) {
+            // A store that does not implement versions has none.
+            if (e.statusCode() == 501) {
+                return new Hidden(false, null);
+            }
+            throw failure(e);
+        }
+    }
+
+    private ListObjectVersionsResponse versionsPage(String prefix, @Nullable String token) {
+        String[] markers = token == null ? new String[2] : token.split(" ", 2);
+        var page = client.listObjectVersions(list -> list.bucket(bucket)
+                .prefix(prefix)
+                .keyMarker(markers[1])
+                .versionIdMarker("".equals(markers[0]) ? null : markers[0]));
+        if (page.isTruncated() == null || (page.isTruncated() && page.nextKeyMarker() == null)) {
+            throw new RequestFailure(Kind.UNAVAILABLE, "the response is not a complete listing of versions", null);
+        }
+        return page;
+    }
+
+    private static @Nullable String nextToken(ListObjectVersionsResponse page) {
+        return page.isTruncated()
+                ? Objects.toString(page.nextVersionIdMarker(), "") + " " + page.nextKeyMarker()
+                : null;
     }
 
     @Override

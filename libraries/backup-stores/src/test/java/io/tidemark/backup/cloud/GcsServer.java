@@ -116,6 +116,9 @@ final class GcsServer implements AutoCloseable {
     }
 
     private Response list(HttpExchange exchange) {
+        if (parameter(exchange, "softDeleted").equals("true")) {
+            return error(400, "invalid", "Soft delete policy is required to list soft-deleted versions");
+        }
         String prefix = parameter(exchange, "prefix");
         boolean hasDelimiter = parameter(exchange, "delimiter").equals("/");
         List<String> matches = objects.tailMap(parameter(exchange, "pageToken")).keySet().stream()
@@ -157,6 +160,8 @@ final class GcsServer implements AutoCloseable {
         return Map.of(
                 "name",
                 name,
+                "generation",
+                "1",
                 "size",
                 String.valueOf(content.length()),
                 "timeCreated",

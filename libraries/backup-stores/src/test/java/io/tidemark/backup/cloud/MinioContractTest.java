@@ -72,6 +72,23 @@ class MinioContractTest extends CloudContract {
         }
     }
 
+    @Test
+    void versionsFromBeforeVersioningWasSuspendedAreFound() {
+        try (var client = S3Connection.open(server().bucket());
+                ObjectStore suspended = server().open("suspended", "")) {
+            client.createBucket(create -> create.bucket("suspended"));
+            client.putBucketVersioning(
+                    put -> put.bucket("suspended").versioningConfiguration(to -> to.status("Enabled")));
+            suspended.createIfAbsent("old/a", CONTENT);
+            client.putBucketVersioning(
+                    put -> put.bucket("suspended").versioningConfiguration(to -> to.status("Suspended")));
+
+            suspended.delete("old/a");
+
+            assertThat(suspended.mayHaveDeletedData("old/")).isTrue();
+        }
+    }
+
     @AfterAll
     void stop() {
         if (minio != null) {

@@ -46,6 +46,15 @@ abstract class StoreContract {
     }
 
     @Test
+    void aPlainStoreKeepsNoDeletedData() {
+        store.createIfAbsent("packs/a", CONTENT);
+        store.createIfAbsent("packs/b", CONTENT);
+        store.delete("packs/a");
+
+        assertThat(store.mayHaveDeletedData("packs/")).isFalse();
+    }
+
+    @Test
     void returnsTheBytesThatWereWritten() {
         for (int size : new int[] {0, 1, Boolean.getBoolean("tidemark.full") ? 33 << 20 : 300_000}) {
             byte[] content = random(size);

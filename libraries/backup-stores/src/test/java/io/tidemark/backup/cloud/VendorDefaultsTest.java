@@ -193,6 +193,14 @@ class VendorDefaultsTest {
         assertThat(mayHaveDeletedData("gs", bucket)).isEqualTo(isKept);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true,false", "false,true"})
+    void s3ListsWhatItHasKeptFromEarlierSettings(boolean isLatest, boolean isKept) throws IOException {
+        String listing = "<ListVersionsResult><IsTruncated>false</IsTruncated><Version><Key>a</Key><IsLatest>"
+                + isLatest + "</IsLatest></Version></ListVersionsResult>";
+        assertThat(mayHaveDeletedData("s3", FaultyProxy.reply(XML, listing))).isEqualTo(isKept);
+    }
+
     @Test
     void aRefusedListingShowsNoAbsence() throws IOException {
         assertThat(mayHaveDeletedData("gs", FaultyProxy.reply("403 Forbidden", "")))

@@ -268,11 +268,7 @@ final class ChunkErasure {
         lastErasureMs.forEach((topicId, lastMs) -> {
             String reason = unfinished.containsKey(topicId)
                     ? unfinished.getOrDefault(topicId, "")
-                    : isActive() && !obstacle.isEmpty()
-                            ? obstacle
-                            : hasDeleted
-                                    ? "the store keeps the replaced objects as versions or soft-deleted; dismiss it once they have expired"
-                                    : "";
+                    : isActive() && !obstacle.isEmpty() ? obstacle : hasDeleted ? ErasedCopies.VERSIONS : "";
             erased.put(topicId, new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason));
         });
         return new Prune.Outcome(whole, erased, records, obstacle);

@@ -35,9 +35,6 @@ public final class ErasureProof {
     private static final String SET_ASIDE =
             "this topic was set aside, so that cluster no longer copies it; dismiss it once"
                     + " 'tidemark topic erasures' lists this erasure as clean there";
-    private static final String VERSIONS =
-            "the tier's store keeps its deleted objects as versions or soft-deleted; dismiss it once they have expired";
-
     private static final String REPLACED =
             "it had objects in a store that 'tidemark tier init' has replaced; delete that store, and dismiss this";
 
@@ -73,7 +70,7 @@ public final class ErasureProof {
             return canHurry()
                     || (state.equals(PENDING)
                             && name.startsWith(ErasedCopies.PURGED)
-                            && !List.of(VERSIONS, REPLACED).contains(reason));
+                            && !List.of(ErasedCopies.VERSIONS, REPLACED).contains(reason));
         }
 
         private boolean canHurry() {
@@ -224,7 +221,7 @@ public final class ErasureProof {
         String reason = "the topic is purged, but brokers " + awaited + " have not confirmed that its files"
                 + (copy.getTiered() ? " and its objects in the tier" : "")
                 + " are gone; start or unregister a broker that is down";
-        String kept = copy.getInReplacedStore() ? REPLACED : VERSIONS;
+        String kept = copy.getInReplacedStore() ? REPLACED : ErasedCopies.VERSIONS;
         return new Copy(
                 ErasedCopies.PURGED + copy.getTopic(),
                 PENDING,
