@@ -5,6 +5,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchRecords;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,6 +30,7 @@ public final class ConfigNotes {
         // As a default, the minimum is meant to be capped.
         configs.remove(TopicConfigs.MIN_IN_SYNC_REPLICAS.name());
         configs.putAll(topic.configs());
+        configs.remove(TopicConfigs.SEGMENT_BYTES.name(), builtInSegmentBytes(topic.name()));
 
         List<String> notes = new ArrayList<>();
         configs.forEach((name, value) -> {
@@ -45,6 +47,15 @@ public final class ConfigNotes {
             }
         });
         return notes;
+    }
+
+    /** No user has chosen this value, so none relies on it. Empty for an ordinary topic. */
+    private static String builtInSegmentBytes(String topic) {
+        return switch (topic) {
+            case ReservedNames.OFFSETS_TOPIC -> TopicConfigs.OFFSETS_SEGMENT_BYTES;
+            case ReservedNames.TRANSACTION_TOPIC -> TopicConfigs.TRANSACTION_SEGMENT_BYTES;
+            default -> "";
+        };
     }
 
     private static @Nullable String reasonForNoEffect(String name, String value, TopicConfigs configs) {

@@ -37,6 +37,12 @@ public final class TopicConfigs {
     /** The smallest size at which a log rolls, in bytes. */
     public static final int SEGMENT_MIN_BYTES = 65_536;
 
+    /** The {@code segment.bytes} with which brokers create the offsets topic. */
+    public static final String OFFSETS_SEGMENT_BYTES = String.valueOf(64 << 20);
+
+    /** The same for the transaction topic. A new coordinator replays the active segment, which is not compacted, so it must be small. */
+    public static final String TRANSACTION_SEGMENT_BYTES = String.valueOf(4 << 20);
+
     private static final int BATCH_MAX_BYTES = 16_777_216;
     private static final String FLUSH_MESSAGES = "flush.messages";
     private static final Settings SETTINGS = new Settings("unknown topic config %s");

@@ -40,7 +40,6 @@ public final class OffsetsTopic {
     /** The config that may not be changed: all that keeps committed offsets. */
     public static final String CLEANUP_POLICY = "cleanup.policy";
 
-    private static final String SEGMENT_BYTES = String.valueOf(64 << 20);
     private static final String MIN_ISR = "min.insync.replicas";
     public static final int MIN_INSYNC_REPLICAS = 2;
 
@@ -73,7 +72,7 @@ public final class OffsetsTopic {
         int replicas = Sites.defaultFactor(image, Math.max(1, Math.min(replicationFactor, brokers)));
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put(CLEANUP_POLICY, "compact");
-        configs.put("segment.bytes", SEGMENT_BYTES);
+        configs.put("segment.bytes", TopicConfigs.OFFSETS_SEGMENT_BYTES);
         if (replicas >= MIN_INSYNC_REPLICAS) {
             int minimum = image.clusterConfigs().containsKey(MIN_ISR)
                     ? TopicConfigs.of(Map.of(), image).minInSyncReplicas()

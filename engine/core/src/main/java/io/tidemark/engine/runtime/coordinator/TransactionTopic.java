@@ -21,9 +21,6 @@ public final class TransactionTopic {
     /** Its name. */
     public static final String NAME = ReservedNames.TRANSACTION_TOPIC;
 
-    /** A new coordinator replays the active segment, which compaction leaves alone, so it must be small. */
-    private static final String SEGMENT_BYTES = String.valueOf(4 << 20);
-
     private TransactionTopic() {}
 
     /** Like the offsets topic, but it never follows a cluster default that allows unclean elections. */
@@ -31,7 +28,7 @@ public final class TransactionTopic {
         ClusterCommand.CreateTopic like = OffsetsTopic.creation(
                 image, settings.partitionCount(), settings.replicationFactor(), settings.minInsyncReplicas());
         SortedMap<String, String> configs = new TreeMap<>(like.configs());
-        configs.put("segment.bytes", SEGMENT_BYTES);
+        configs.put("segment.bytes", TopicConfigs.TRANSACTION_SEGMENT_BYTES);
         configs.put(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE.name(), "false");
         return new ClusterCommand.CreateTopic(
                 NAME, like.topicId(), like.partitionCount(), like.replicationFactor(), configs, List.of());
