@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Acknowledgement;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.consumer.ShareRecord;
 import io.tidemark.wire.OffsetGaps;
@@ -116,6 +118,16 @@ class OffsetGapCrossingsTest {
         site.run(0, "group reset billing --topic orders --to 4 --yes");
         assertThat(site.run(0, "group describe billing"))
                 .containsPattern("orders-0 +4 +" + (resume(GAP) + 20) + " +26 ");
+
+        try (GroupConsumer stuck = GroupConsumer.create(site.cluster
+                .clientConfig()
+                .with("group.id", "stuck")
+                .with("auto.offset.reset", "earliest")
+                .with("enable.auto.commit", "false"))) {
+            stuck.subscribe(List.of("orders"), RebalanceListener.NONE);
+            Site.eventually(() -> assertThat(stuck.poll(Duration.ofMillis(100))).isNotEmpty());
+            assertThat(site.run(0, "group describe stuck")).contains("up to 30 records are unread");
+        }
 
         site.run(0, "group alter workers --set share.auto.offset.reset=earliest");
         Set<Long> done = new TreeSet<>();

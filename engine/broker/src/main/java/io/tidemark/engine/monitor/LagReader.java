@@ -21,6 +21,8 @@ import io.tidemark.v1.LagQuery;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.ReadLagResponse;
+import io.tidemark.v1.SkippedOffsets;
+import io.tidemark.wire.OffsetGaps;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -57,6 +60,7 @@ public final class LagReader implements AutoCloseable {
     private final ReplicaSurvey survey;
     private final LagCounter counter = new LagCounter();
     private final Access access;
+    private final Function<PartitionKey, List<SkippedOffsets>> skipped;
     private final Clock clock;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0, 1, 2, TimeUnit.MINUTES, new ArrayBlockingQueue<>(QUEUED_MAX), new NamedThreads("tidemark-lag"));
@@ -73,15 +77,17 @@ public final class LagReader implements AutoCloseable {
         Predicate<PartitionKey> of(RequestContext context);
     }
 
-    /** For other brokers. Starts no thread. */
+    /** For other brokers, which know the offset gaps themselves. Starts no thread. */
     public LagReader(ReplicaSurvey survey, Authorizer authorizer, Clock clock) {
-        this(survey, clock, context -> {
+        this(survey, clock, key -> List.of(), context -> {
             authorizer.require(context, Permission.CLUSTER_ACTION, Authorizer.CLUSTER);
             return key -> true;
         });
     }
 
-    private LagReader(ReplicaSurvey survey, Clock clock, Access access) {
+    private LagReader(
+            ReplicaSurvey survey, Clock clock, Function<PartitionKey, List<SkippedOffsets>> skipped, Access access) {
+        this.skipped = skipped;
         this.survey = survey;
         this.access = access;
         this.clock = clock;
@@ -90,10 +96,15 @@ public final class LagReader implements AutoCloseable {
     /** A reader of their own, so that clients cannot crowd out the metrics. */
     public static LagReader forClients(
             ReplicaSurvey survey, Authorizer authorizer, Clock clock, Supplier<ClusterImage> images) {
-        return new LagReader(survey, clock, context -> key -> {
+        return new LagReader(survey, clock, key -> skipped(images.get(), key), context -> key -> {
             TopicImage topic = images.get().topics().get(key.topicId());
             return topic != null && authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name());
         });
+    }
+
+    private static List<SkippedOffsets> skipped(ClusterImage image, PartitionKey key) {
+        TopicImage topic = image.topics().get(key.topicId());
+        return topic == null ? List.of() : OffsetGaps.skipped(topic.status().getGapsList(), key.partition(), 0);
     }
 
     /** Responds with one reading per query. All are unknown if too many requests are queued. */
@@ -140,7 +151,9 @@ public final class LagReader implements AutoCloseable {
             LagReading.Builder reading = LagReading.newBuilder();
             LedLog led = logs.get(query.key());
             if (led != null) {
-                reading.setHighWatermark(led.highWatermark()).setLogStartOffset(led.logStartOffset());
+                reading.setHighWatermark(led.highWatermark())
+                        .setLogStartOffset(led.logStartOffset())
+                        .addAllSkipped(skipped.apply(led.key()));
                 if (query.offset() >= 0) {
                     ageMs(led, Math.max(query.offset(), led.logStartOffset()), deadlineMs)
                             .ifPresent(reading::setAgeMs);

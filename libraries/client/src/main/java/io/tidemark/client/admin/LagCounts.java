@@ -91,12 +91,14 @@ public final class LagCounts {
 
     /** The records that a consumer will get from the offset on, in a log with this range. */
     public long lag(CommittedOffset offset, long logStartOffset, long endOffset) {
+        LagReading count = counts.getOrDefault(queryOf(offset), LagReading.getDefaultInstance());
         return ShareStates.lag(
                 Math.max(offset.getOffset(), logStartOffset),
                 offset.getShare(),
-                offset.getSkippedList(),
+                // Only a real commit lists the gaps, which serves if the leader is silent or older.
+                count.getSkippedCount() > 0 ? count.getSkippedList() : offset.getSkippedList(),
                 retracted.of(offset.getTopicId(), offset.getPartition()),
                 endOffset,
-                counts.getOrDefault(queryOf(offset), LagReading.getDefaultInstance()));
+                count);
     }
 }
