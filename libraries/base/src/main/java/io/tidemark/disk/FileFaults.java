@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.disk;
 
+import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /** Explains the failure of an operation in a node's data directory. Java's message is often only the path. */
@@ -28,11 +32,36 @@ public final class FileFaults {
         Throwable cause = failure;
         for (int i = 0; cause != null && i < CAUSES_MAX && found.isEmpty(); i++, cause = cause.getCause()) {
             if (cause instanceof FileSystemException file) {
-                String reason = cause instanceof AccessDeniedException ? DENIED : String.valueOf(file.getReason());
-                found = refusal(String.valueOf(file.getFile()), reason);
+                found = refusal(String.valueOf(file.getFile()), reason(file));
             }
         }
         return found;
+    }
+
+    /** In English, whatever the locale. Java has no subclass for a read-only file system, and its text is the system's. */
+    private static String reason(FileSystemException failure) {
+        if (failure instanceof AccessDeniedException) {
+            return DENIED;
+        }
+        String file = failure.getFile();
+        return failure.getClass() == FileSystemException.class && file != null && isOnReadOnlyStore(file)
+                ? READ_ONLY
+                : String.valueOf(failure.getReason());
+    }
+
+    private static boolean isOnReadOnlyStore(String file) {
+        try {
+            Path existing = Path.of(file).toAbsolutePath();
+            while (existing != null && !Files.exists(existing)) {
+                existing = existing.getParent();
+            }
+            // Java takes a writable bind mount, as ReadWritePaths makes it, for the read-only store around it.
+            return existing != null
+                    && !Files.isWritable(existing)
+                    && Files.getFileStore(existing).isReadOnly();
+        } catch (IOException | InvalidPathException unknown) {
+            return false;
+        }
     }
 
     private static Optional<String> refusal(String file, String reason) {
