@@ -194,7 +194,7 @@ final class BrokerRole {
         BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
         shares = new BrokerShares(context, groups);
-        samples = new BrokerSamples(context, groups);
+        samples = new BrokerSamples(context, groups, parts.store());
         Addressee addressee = new Addressee(identity.incarnationId());
         GrpcServer.Services services = new GrpcServer.Services(
                         List.of(

@@ -4,6 +4,7 @@ package io.tidemark.engine.broker;
 import io.tidemark.engine.broker.config.ConfigKey;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.LogRange;
+import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.monitor.GroupSamples;
 import io.tidemark.engine.monitor.LagQueries;
 import io.tidemark.engine.monitor.LagReader;
@@ -37,13 +38,15 @@ final class BrokerSamples implements AutoCloseable {
     private final int replicaLimit;
     private final MetadataClient metadata;
     private final GroupHost groups;
+    private final LogStore store;
     private final ReplicaSurvey survey;
     private final LagReader reader;
     private final LagReader forClients;
     private final LagClient peers;
     private final ShareRequests shares;
 
-    BrokerSamples(BrokerContext broker, GroupHost groups) {
+    BrokerSamples(BrokerContext broker, GroupHost groups, LogStore store) {
+        this.store = store;
         this.groups = groups;
         brokerId = broker.config().nodeId();
         detailLimit = broker.config().metricsDetailLimit();
@@ -84,6 +87,7 @@ final class BrokerSamples implements AutoCloseable {
                 .count();
         Samples samples = ReplicaSamples.of(live, (int) unopened, replicaLimit);
         samples.add(Metric.ARRIVAL_AHEAD_SECONDS, survey.arrivalAheadMs() / 1e3);
+        samples.add(Metric.JOURNAL_BYPASSED, store.isJournalBypassed());
         return samples;
     }
 

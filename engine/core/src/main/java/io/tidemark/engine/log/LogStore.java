@@ -69,6 +69,11 @@ public interface LogStore extends AutoCloseable {
         return isNearlyFull();
     }
 
+    /** Whether the journal has failed or is full, so that each log fsyncs its own writes. Does not block. */
+    default boolean isJournalBypassed() {
+        return false;
+    }
+
     /** Whether the disk or a disk quota has no space for the records of producers. */
     default boolean isFullForRecords() {
         return false;

@@ -131,6 +131,7 @@ public enum Metric {
             Section.BROKER, "tidemark_partitions_leaderless", "Local replicas whose partition has no leader"),
     PARTITIONS_OFFLINE(Section.BROKER, "tidemark_partitions_offline", "Local replicas whose log has failed"),
     STRAY_LOGS(Section.BROKER, "tidemark_stray_logs", "Quarantined *.stray logs, which only the operator deletes"),
+    JOURNAL_BYPASSED(Section.BROKER, "tidemark_journal_bypassed", "1 while the journal has failed or is full"),
     PARTITIONS_SIZE_BYTES(
             Section.BROKER, "tidemark_partitions_size_bytes", "Size of the live batches of all local replicas"),
     REPLICA_MAX_LAG_RECORDS(

@@ -127,6 +127,13 @@ class NodeMetricsTest {
         awaitSeries("stray_logs 0.0");
     }
 
+    @Test
+    void aWorkingJournalIsNotBypassed(@TempDir Path directory) throws Exception {
+        start(directory, 1);
+
+        awaitSeries("journal_bypassed 0.0");
+    }
+
     private void start(Path directory, int id) throws Exception {
         Path data = directory.resolve("node-" + id);
         DirectoryFormat.format(data, "metrics", id);

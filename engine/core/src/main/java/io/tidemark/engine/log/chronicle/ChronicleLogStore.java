@@ -362,6 +362,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public boolean isJournalBypassed() {
+        return journal.isBypassed();
+    }
+
+    @Override
     public BooleanSupplier wipeJournal() {
         return journal.wipe();
     }

@@ -236,6 +236,10 @@ final class JournaledStore {
         onDisk.keySet().removeIf(file -> file.startsWith(directoryOf(partition)));
     }
 
+    boolean isJournalBypassed() {
+        return store.isJournalBypassed();
+    }
+
     BooleanSupplier wipeJournal() {
         return store.wipeJournal();
     }

@@ -60,6 +60,7 @@ public final class Journal {
 
     private final Wipes wipes;
     private boolean isWiping;
+    private volatile boolean isRingFull;
     private volatile boolean hasEnded;
     private volatile boolean isAbandoned;
 
@@ -165,6 +166,11 @@ public final class Journal {
         return hasEnded;
     }
 
+    /** Whether it has ended, or declines every tail until a checkpoint succeeds. */
+    public boolean isBypassed() {
+        return hasEnded || isRingFull;
+    }
+
     /** A ticket for a log's mark; null until the file exists, which this brings about, and after a failure. */
     public @Nullable JournalTicket newTicket() {
         if (isReady) {
@@ -252,6 +258,7 @@ public final class Journal {
         // A wipe that begins here gets its checkpoint below, and continues in the step after that has ended.
         isWiping = wipes.step(file, header, head, to.frame());
         isWiping |= checkpoint(file);
+        isRingFull = isFull();
         return true;
     }
 
