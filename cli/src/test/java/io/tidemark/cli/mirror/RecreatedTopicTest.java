@@ -22,16 +22,38 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @Timeout(180)
 class RecreatedTopicTest {
+    private static EmbeddedCluster twoRacks() {
+        return EmbeddedCluster.builder()
+                .nodes(1)
+                .brokers(1)
+                .set(1, "broker.rack", "a")
+                .set(2, "broker.rack", "b")
+                .set("default.replication.factor", "1")
+                .set("offsets.topic.num.partitions", "1")
+                .start();
+    }
+
+    @Test
+    void aFailbackKeepsThemForATopicThatWasRenamedAfterTheFailover() {
+        try (EmbeddedCluster east = twoRacks();
+                EmbeddedCluster west = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"))) {
+            run(
+                    east,
+                    "topic create drafts --partitions 1 --replication-factor 2 --config min.insync.racks=2 --config min.insync.replicas=2");
+            run(west, "mirror create dr --sync-interval 50ms --source " + east.bootstrapServers());
+            describe(west, "drafts");
+            run(west, "mirror failover dr --yes");
+            run(west, "topic rename drafts orders");
+
+            run(west, "mirror failback dr --yes");
+
+            SoftAssertions.assertSoftly(softly -> check(softly, east, "failback"));
+        }
+    }
+
     @Test
     void aRestoreAFailbackAndAResyncKeepTheReplicasAndRacks(@TempDir Path directory) {
-        try (EmbeddedCluster east = EmbeddedCluster.builder()
-                        .nodes(1)
-                        .brokers(1)
-                        .set(1, "broker.rack", "a")
-                        .set(2, "broker.rack", "b")
-                        .set("default.replication.factor", "1")
-                        .set("offsets.topic.num.partitions", "1")
-                        .start();
+        try (EmbeddedCluster east = twoRacks();
                 EmbeddedCluster west = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"))) {
             SoftAssertions softly = new SoftAssertions();
             String repository = " --repo " + directory.resolve("repo");
@@ -43,7 +65,7 @@ class RecreatedTopicTest {
 
             run(east, "topic alter orders --set min.insync.racks=2 --set min.insync.replicas=2");
             run(west, "mirror create dr --topic orders --sync-interval 50ms --source " + east.bootstrapServers());
-            describe(west);
+            describe(west, "orders");
             run(west, "mirror failover dr --yes");
             run(west, "mirror failback dr --yes");
             check(softly, east, "failback");
@@ -55,7 +77,7 @@ class RecreatedTopicTest {
     }
 
     private static void check(SoftAssertions softly, EmbeddedCluster cluster, String step) {
-        TopicDescription topic = describe(cluster);
+        TopicDescription topic = describe(cluster, "orders");
         softly.assertThat(topic.getPartitions(0).getReplicasCount()).as(step).isEqualTo(2);
         softly.assertThat(topic.getConfigsMap())
                 .as(step)
@@ -63,11 +85,11 @@ class RecreatedTopicTest {
                 .containsEntry("min.insync.replicas", "2");
     }
 
-    private static TopicDescription describe(EmbeddedCluster cluster) {
+    private static TopicDescription describe(EmbeddedCluster cluster, String name) {
         try (Admin admin = Admin.create(cluster.clientConfig())) {
             return Polling.await()
                     .ignoreExceptions()
-                    .until(() -> admin.describeTopics(List.of("orders")).get(0), topic -> true);
+                    .until(() -> admin.describeTopics(List.of(name)).get(0), topic -> true);
         }
     }
 

@@ -149,9 +149,13 @@ final class TopicFollower {
         }
         NamedReads reads = new NamedReads(source);
         sync.missing().forEach((name, topic) -> reads.configs(topic)
-                .flatMap(effective ->
-                        add(link, name, creation(link, name, topic, effective, retracted.test(topic.topicId()))))
-                .map(this::withPredecessor)
+                .flatMap(effective -> add(
+                        link,
+                        name,
+                        creation(link, name, topic, effective, retracted.test(topic.topicId())),
+                        link.getSpec().getReplicationFactor() == 0
+                                && predecessor(name, topic).isEmpty()))
+                .map(refusal -> withPredecessor(refusal, topic))
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {
             if (pair.lacksPartitions()) {
@@ -159,7 +163,8 @@ final class TopicFollower {
                                 link,
                                 pair.local().name(),
                                 new ClusterCommand.AddPartitions(
-                                        pair.local().topicId(), pair.source().partitions(), List.of()))
+                                        pair.local().topicId(), pair.source().partitions(), List.of()),
+                                false)
                         .ifPresent(report::addProblems);
             }
         }
@@ -247,8 +252,7 @@ final class TopicFollower {
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
                 .putAllConfigs(
                         TieredCopies.configs(effective, configsOf(effective).accepted(), target.image()));
-        Predecessors.of(target.image(), name)
-                .ifPresent(predecessor -> Predecessors.inherit(target.image(), predecessor, request));
+        predecessor(name, topic).ifPresent(predecessor -> Predecessors.inherit(target.image(), predecessor, request));
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request.build(), UUID.randomUUID()),
                 TopicSync.statusOf(link, topic).toBuilder()
@@ -259,9 +263,16 @@ final class TopicFollower {
                 link.getVersion());
     }
 
+    private Optional<TopicImage> predecessor(String name, SourceTopic topic) {
+        TopicStatus status = source instanceof InspectedSource inspected
+                ? inspected.history(topic.topicId())
+                : TopicStatus.getDefaultInstance();
+        return Predecessors.of(target.image(), name, status);
+    }
+
     /** The link does not weaken the settings of a topic that it replaces, even if this cluster can no longer meet them. */
-    private MirrorProblem withPredecessor(MirrorProblem refusal) {
-        return Predecessors.of(target.image(), refusal.getSubject())
+    private MirrorProblem withPredecessor(MirrorProblem refusal, SourceTopic topic) {
+        return predecessor(refusal.getSubject(), topic)
                 .map(predecessor -> refusal.toBuilder()
                         .setMessage(refusal.getMessage() + "; the copy takes its replication factor, minimum ISR, racks"
                                 + " and tiering from " + predecessor.name() + ", so change them there if necessary")
@@ -356,12 +367,9 @@ final class TopicFollower {
         return Optional.empty();
     }
 
-    /** Adds partitions within this cluster's limit. */
-    private Optional<MirrorProblem> add(MirrorLink link, String topic, ClusterCommand addition) {
+    /** Adds partitions within this cluster's limit. A topic that {@code grows} gets more replicas as brokers join. */
+    private Optional<MirrorProblem> add(MirrorLink link, String topic, ClusterCommand addition, boolean grows) {
         AdminBackend admin = target.broker().admin();
-        boolean grows = addition instanceof TopicStateCommands.Create
-                && link.getSpec().getReplicationFactor() == 0
-                && Predecessors.of(target.image(), topic).isEmpty();
         AddWithinShare command = admin.limited(FairShare.EXEMPT, addition, grows);
         CommandAnswer trial = target.tryOut(command);
         return PartitionShares.isRefusal(trial)

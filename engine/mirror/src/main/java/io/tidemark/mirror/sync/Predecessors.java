@@ -8,8 +8,10 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Lifetimes;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.TopicLifetime;
+import io.tidemark.v1.TopicStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +28,27 @@ public final class Predecessors {
 
     private Predecessors() {}
 
-    /** The topic that was last set aside from a name. Numbers are reused, so they decide only among topics of unknown age. */
-    public static Optional<TopicImage> of(ClusterImage image, String name) {
+    /**
+     * The topic that a new copy replaces: the last one that was set aside from its name, or else the one of which its source topic
+     * was a copy, whatever names both have now.
+     *
+     * @param source the status of the source topic
+     */
+    public static Optional<TopicImage> of(ClusterImage image, String name, TopicStatus source) {
+        return lastOfName(image, name).or(() -> source.getOriginsList().stream()
+                .filter(origin -> origin.getClusterId().equals(image.clusterId())
+                        && origin.getTopicId().size() == 2 * Long.BYTES)
+                .flatMap(origin -> Stream.ofNullable(image.topics().get(Uuids.of(origin.getTopicId()))))
+                .filter(Predecessors::isSetAside)
+                .findFirst());
+    }
+
+    private static boolean isSetAside(TopicImage topic) {
+        return topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER);
+    }
+
+    /** Numbers are reused, so they decide only among topics of unknown age. */
+    private static Optional<TopicImage> lastOfName(ClusterImage image, String name) {
         return setAside(image, name)
                 .filter(topic -> !isTail(image, topic))
                 .max(Comparator.comparingLong((TopicImage topic) -> image.rows(Lifetimes.LIVE)
@@ -39,7 +60,7 @@ public final class Predecessors {
     /** Every {@code NAME.diverged.N} of a name, also in its grace period. */
     private static Stream<TopicImage> setAside(ClusterImage image, String name) {
         return image.topics().values().stream()
-                .filter(topic -> topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER))
+                .filter(Predecessors::isSetAside)
                 .filter(topic -> number(topic, name) > 0);
     }
 
