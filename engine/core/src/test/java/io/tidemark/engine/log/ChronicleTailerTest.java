@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.log.chronicle.SegmentCycle;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +59,50 @@ class ChronicleTailerTest {
                 assertThat(requireNonNull(next(tailer)).position(ENVELOPE_BYTES))
                         .isEqualTo(batch);
             });
+        }
+    }
+
+    @Test
+    void aProgramNeedsNoFurtherLibraryOrOption(@TempDir Path directory) throws Exception {
+        write(directory);
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("--"))
+                .forEach(command::add);
+        command.addAll(List.of(
+                "-Dchronicle.analytics.disable=true",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Reader.class.getName()));
+        command.add(partitionIn(directory).toString());
+
+        Process reader = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try {
+            assertThat(new String(reader.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("has read: true")
+                    .doesNotContain("NoClassDefFoundError");
+        } finally {
+            reader.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Reads as the manual does. */
+    static final class Reader {
+        private Reader() {}
+
+        public static void main(String[] arguments) {
+            try (ChronicleQueue queue = SingleChronicleQueueBuilder.binary(arguments[0])
+                            .rollCycle(new SegmentCycle())
+                            .readOnly(true)
+                            .build();
+                    ExcerptTailer tailer = queue.createTailer()) {
+                int excerpts = 0;
+                while (next(tailer) != null) {
+                    excerpts++;
+                }
+                System.out.println("has read: " + (excerpts >= 1_200));
+            }
         }
     }
 

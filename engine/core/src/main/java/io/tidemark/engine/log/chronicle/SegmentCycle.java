@@ -13,6 +13,11 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
 public final class SegmentCycle implements RollCycle {
     private static final int CYCLE_MS = 1000;
 
+    static {
+        // The monitor's thread needs a library that is not shipped. Every program that opens a queue passes here first.
+        System.getProperties().putIfAbsent("chronicle.disk.monitor.disable", "true");
+    }
+
     private final RollCycleArithmetic arithmetic =
             RollCycleArithmetic.of(QueueHeader.INDEX_COUNT, QueueHeader.INDEX_SPACING);
 

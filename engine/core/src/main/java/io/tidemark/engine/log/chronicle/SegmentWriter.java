@@ -40,11 +40,6 @@ final class SegmentWriter implements Closeable {
     private static final ThreadLocal<ByteBuffer> COPY =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(LongRecords.LEAST_BYTES));
 
-    static {
-        // Its thread needs a library that is not shipped. An embedding JVM lacks the launcher's option.
-        System.getProperties().putIfAbsent("chronicle.disk.monitor.disable", "true");
-    }
-
     private final SegmentClock clock;
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
