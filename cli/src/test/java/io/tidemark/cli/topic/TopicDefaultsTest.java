@@ -96,6 +96,28 @@ class TopicDefaultsTest {
     }
 
     @Test
+    void aBrokersOwnLimitAppliesWhicheverBrokerGetsTheRequest() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.builder()
+                .nodes(1)
+                .brokers(1)
+                .set(1, "max.broker.partitions", "4")
+                .set(2, "max.broker.partitions", "3")
+                .start()) {
+            for (String address : cluster.bootstrapServers().split(",", -1)) {
+                String line = "topic create many --partitions 5 --replication-factor 2 --bootstrap-server " + address;
+                assertThat(CommandRun.of(new NetworkClients(), line.split(" ")).err())
+                        .contains("max.broker.partitions is 4");
+                assertThat(CommandRun.of(
+                                        new NetworkClients(),
+                                        line.replace("partitions 5", "partitions 4")
+                                                .split(" "))
+                                .err())
+                        .contains("broker 2 would have 4 partitions", "max.broker.partitions is 3");
+            }
+        }
+    }
+
+    @Test
     void aNewTopicTakesADeletedOnesPlaceButNotItsRecords() {
         try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("max.broker.partitions", "6"))) {
             run(cluster, 0, "topic create precious --partitions 2");

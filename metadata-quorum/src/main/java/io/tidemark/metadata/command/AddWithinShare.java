@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.CommandRecord.CommandCase;
 import io.tidemark.v1.PartitionCreatorRecord;
+import io.tidemark.v1.PartitionLimitRecord;
 import io.tidemark.v1.TopicGrowthRecord;
 import java.util.UUID;
 
@@ -15,7 +16,7 @@ import java.util.UUID;
  * Creates or undeletes a topic, or adds partitions, unless that exceeds a broker's limit or a user's share of it.
  *
  * @param user {@code FairShare.EXEMPT} if only the limit applies
- * @param brokerPartitions the partitions of one broker, of which users get shares
+ * @param brokerPartitions the limit of a broker that has registered none
  * @param addition a {@link CreateTopic}, a {@link TopicStateCommands.Create}, an {@link UndeleteTopic} or an {@link AddPartitions}
  * @param growthFactor the replication factor to which a new topic grows as brokers join; 0 if it keeps its own
  */
@@ -33,6 +34,11 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
                     "topic_growth", TopicGrowthRecord.parser(), row -> Uuids.of(row.getTopicId()))
             .ownedByTopic(row -> Uuids.of(row.getTopicId()));
 
+    /** The most partitions of each broker, of which users get shares. */
+    public static final Table<Integer, PartitionLimitRecord> LIMITS = Table.of(
+                    "partition_limits", PartitionLimitRecord.parser(), PartitionLimitRecord::getBrokerId)
+            .ownedByBroker(PartitionLimitRecord::getBrokerId);
+
     static final CommandFamily FAMILY = CommandFamily.of(new CommandType<>(
                     AddWithinShare.class,
                     Caller.ADMIN,
@@ -40,7 +46,7 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
                     CommandCase.ADD_WITHIN_SHARE,
                     AddWithinShare::write,
                     entry -> read(entry.getAddWithinShare())))
-            .withTables(CREATORS, GROWTH);
+            .withTables(CREATORS, GROWTH, LIMITS);
 
     private static void write(AddWithinShare command, CommandRecord.Builder entry) {
         CommandRecord.Builder inner = CommandRecord.newBuilder();

@@ -70,7 +70,8 @@ final class BrokerCommands {
                 .setLossy(command.lossy())
                 .addAllUncleanPartitions(FieldCodec.writePartitions(command.uncleanPartitions()))
                 .setReplicaSecret(IdCodec.write(command.replicaSecret()))
-                .setSupportedFeatureLevel(command.supportedLevel());
+                .setSupportedFeatureLevel(command.supportedLevel())
+                .setPartitionLimit(command.partitionLimit());
         if (command.observedBrokerEpoch() != ClusterCommand.RegisterBroker.NOT_OBSERVED) {
             register.setObservedBrokerEpoch(command.observedBrokerEpoch());
         }
@@ -91,7 +92,8 @@ final class BrokerCommands {
                 message.hasObservedBrokerEpoch()
                         ? message.getObservedBrokerEpoch()
                         : ClusterCommand.RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.of(message.getSupportedFeatureLevel()));
+                FeatureLevel.of(message.getSupportedFeatureLevel()),
+                message.getPartitionLimit());
     }
 
     private static void write(ClusterCommand.FenceBrokers command, CommandRecord.Builder entry) {

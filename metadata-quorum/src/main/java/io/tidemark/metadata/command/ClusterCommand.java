@@ -49,6 +49,7 @@ public sealed interface ClusterCommand {
      * @param observedBrokerEpoch epoch of the incarnation under this id that the sender saw when it began, -1 for none; only that
      *     incarnation may be replaced. {@link #NOT_OBSERVED} when it did not look
      * @param supportedLevel highest feature level that the broker's software supports
+     * @param partitionLimit the most partitions that the broker should have; 0 if unknown
      */
     record RegisterBroker(
             int brokerId,
@@ -61,7 +62,8 @@ public sealed interface ClusterCommand {
             List<PartitionKey> uncleanPartitions,
             UUID replicaSecret,
             long observedBrokerEpoch,
-            int supportedLevel)
+            int supportedLevel,
+            int partitionLimit)
             implements ClusterCommand {
         /** The sender did not look up the broker epoch it replaces; a {@code MetadataClient} then fills it in. */
         public static final long NOT_OBSERVED = -2;
@@ -79,7 +81,8 @@ public sealed interface ClusterCommand {
                     uncleanPartitions,
                     replicaSecret,
                     brokerEpoch,
-                    supportedLevel);
+                    supportedLevel,
+                    partitionLimit);
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.BrokerImage;
@@ -9,6 +10,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.PartitionLimitRecord;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -103,6 +105,14 @@ final class BrokerRegistration {
                             + "; set advertised.listeners to an address that reaches broker " + command.brokerId());
         }
         cluster.put(newIncarnation());
+        if (command.partitionLimit() > 0 && clusterLevel >= FeatureLevel.PARTITION_LIMITS) {
+            cluster.put(
+                    AddWithinShare.LIMITS,
+                    PartitionLimitRecord.newBuilder()
+                            .setBrokerId(command.brokerId())
+                            .setPartitions(command.partitionLimit())
+                            .build());
+        }
         cluster.forEachPartition(this::leave);
         return registered(cluster.index());
     }

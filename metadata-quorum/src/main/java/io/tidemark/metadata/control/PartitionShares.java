@@ -13,6 +13,7 @@ import io.tidemark.security.FairShare;
 import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionCreatorRecord;
+import io.tidemark.v1.PartitionLimitRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -64,8 +65,8 @@ public final class PartitionShares {
         boolean fits(int brokerId) {
             long all = used.getOrDefault(brokerId, 0L);
             return isExempt()
-                    ? all <= command.brokerPartitions()
-                    : FairShare.allows(held.getOrDefault(brokerId, 0L), all, command.brokerPartitions());
+                    ? all <= limit(brokerId)
+                    : FairShare.allows(held.getOrDefault(brokerId, 0L), all, limit(brokerId));
         }
     }
 
@@ -122,6 +123,11 @@ public final class PartitionShares {
         return null;
     }
 
+    private int limit(int brokerId) {
+        PartitionLimitRecord own = cluster.before().rows(AddWithinShare.LIMITS).get(brokerId);
+        return own == null ? command.brokerPartitions() : own.getPartitions();
+    }
+
     private boolean isExempt() {
         return command.user().equals(FairShare.EXEMPT);
     }
@@ -141,7 +147,7 @@ public final class PartitionShares {
                 ? "broker " + brokerId + " would have " + live.used.get(brokerId) + " partitions"
                 : SecurityNames.USER_PREFIX + command.user() + " has used up its share of the partitions of broker "
                         + brokerId + ": it would have " + live.held.get(brokerId) + " of " + live.used.get(brokerId);
-        String message = excess + ", and max.broker.partitions is " + command.brokerPartitions()
+        String message = excess + ", and max.broker.partitions is " + limit(brokerId)
                 + "; use fewer partitions, delete unused topics, add brokers, or raise that setting or the heap";
         ErrorCode error = ErrorCode.ERROR_CODE_INVALID_PARTITIONS;
         List<CommandAnswer.PartitionOutcome> refused = List.of(new CommandAnswer.PartitionOutcome(first, error, null));

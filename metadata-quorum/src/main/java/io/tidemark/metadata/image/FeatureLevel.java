@@ -158,6 +158,9 @@ public final class FeatureLevel {
     /** A topic's status has its ancestors. */
     public static final int TOPIC_ANCESTORS = 13;
 
+    /** A broker registers its own limit on partitions. */
+    public static final int PARTITION_LIMITS = 13;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 13;
 

@@ -14,6 +14,7 @@ import java.util.Set;
  */
 final class NewerFields {
     private static final Set<String> OF_SAFE_DEFAULTS = Set.of(
+            "tidemark.v1.RegisterBroker.partition_limit",
             "tidemark.v1.OffsetGap.follows_traffic",
             "tidemark.v1.OffsetGap.added_resume_offset",
             "tidemark.v1.OffsetGap.source_end_offsets",

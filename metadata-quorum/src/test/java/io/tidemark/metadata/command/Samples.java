@@ -65,7 +65,8 @@ final class Samples {
                         List.of(new PartitionKey(TOPIC, 1)),
                         new UUID(5, 6),
                         ClusterCommand.RegisterBroker.NOT_OBSERVED,
-                        LEVEL));
+                        LEVEL,
+                        0));
         commands.put("migrate-cluster", new MigrateCluster(13));
         commands.put("fence-brokers", new ClusterCommand.FenceBrokers(List.of(LIFE, new BrokerLife(4, 42))));
         commands.put("unfence-broker", new ClusterCommand.UnfenceBroker(LIFE));

@@ -73,7 +73,8 @@ class BrokerRegistrationTest {
                 List.of(),
                 id,
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                0);
 
         assertThat(cluster.submit(copied).message())
                 .startsWith("broker 1 already advertises 127.0.0.1:9093; set advertised.listeners");
@@ -286,7 +287,8 @@ class BrokerRegistrationTest {
                 List.of(),
                 good.replicaSecret(),
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST));
+                FeatureLevel.LATEST,
+                0));
 
         assertThat(answer.error()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_REQUEST);
         assertThat(answer.message()).contains("port");

@@ -9,6 +9,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.security.FairShare;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -86,6 +88,48 @@ class PartitionSharesTest {
 
         assertThat(refused).matches(PartitionShares::isRefusal);
         assertThat(refused.message()).contains("would have 1001 partitions", "max.broker.partitions is 1000");
+    }
+
+    @Test
+    void eachBrokerHasTheLimitOfItsLastRegistration() {
+        register(3, 10);
+        register(4, 2_000);
+
+        assertThat(add(FairShare.EXEMPT, placed("a", 10, 3)).isOk()).isTrue();
+        assertThat(add(FairShare.EXEMPT, placed("b", 1, 3)).message())
+                .contains("broker 3 would have 11 partitions", "max.broker.partitions is 10;");
+        assertThat(add("tenant", placed("b", 1, 3))).matches(PartitionShares::isRefusal);
+        assertThat(add(FairShare.EXEMPT, placed("c", 1_500, 4)).isOk()).isTrue();
+
+        register(3, 11);
+        assertThat(add(FairShare.EXEMPT, placed("b", 1, 3)).isOk()).isTrue();
+    }
+
+    private void register(int brokerId, int partitionLimit) {
+        UUID incarnation = new UUID(brokerId, partitionLimit);
+        assertThat(apply(new ClusterCommand.RegisterBroker(
+                                brokerId,
+                                incarnation,
+                                new Endpoint("host", 1 + brokerId),
+                                "",
+                                new UUID(2, brokerId),
+                                -1,
+                                false,
+                                List.of(),
+                                incarnation,
+                                ClusterCommand.RegisterBroker.NOT_OBSERVED,
+                                FeatureLevel.LATEST,
+                                partitionLimit))
+                        .isOk())
+                .isTrue();
+    }
+
+    /** Has one replica on the broker, and one on a live broker. */
+    private static ClusterCommand placed(String name, int partitions, int brokerId) {
+        List<List<Integer>> replicas = IntStream.range(0, partitions)
+                .mapToObj(each -> List.of(each % 3, brokerId))
+                .toList();
+        return new ClusterCommand.CreateTopic(name, id(name), partitions, 2, new TreeMap<>(), replicas);
     }
 
     @Test

@@ -86,7 +86,8 @@ public final class TestCluster {
                 command.uncleanPartitions(),
                 command.replicaSecret(),
                 command.observedBrokerEpoch(),
-                level);
+                level,
+                0);
     }
 
     /** This cluster at the latest feature level. */
@@ -155,7 +156,8 @@ public final class TestCluster {
                 List.of(),
                 own.replicaSecret(),
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                0);
     }
 
     RegisterBroker registration(
@@ -172,7 +174,8 @@ public final class TestCluster {
                 unclean,
                 new UUID(3, lives),
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                0);
     }
 
     private String rackOf(int brokerId) {

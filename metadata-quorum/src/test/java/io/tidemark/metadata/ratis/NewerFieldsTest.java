@@ -30,6 +30,16 @@ class NewerFieldsTest {
         assertOnlyAtItsLevel(command.build(), older);
     }
 
+    @Test
+    void soDoesABrokersPartitionLimit() {
+        CommandRecord.Builder command = CommandRecord.newBuilder();
+        var registration = command.getRegisterBrokerBuilder().setBrokerId(1);
+        CommandRecord older = command.build();
+        registration.setPartitionLimit(100);
+
+        assertOnlyAtItsLevel(command.build(), older);
+    }
+
     private static void assertOnlyAtItsLevel(CommandRecord newer, CommandRecord older) {
         assertThat(newer).isNotEqualTo(older);
         assertThat(NewerFields.without(newer, FeatureLevel.SAFE_DEFAULTS - 1)).isEqualTo(older);

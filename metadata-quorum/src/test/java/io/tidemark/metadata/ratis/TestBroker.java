@@ -152,6 +152,7 @@ final class TestBroker implements AutoCloseable {
                 List.of(),
                 UUID.randomUUID(),
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                0);
     }
 }

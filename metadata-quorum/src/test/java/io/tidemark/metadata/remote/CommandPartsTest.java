@@ -77,7 +77,7 @@ class CommandPartsTest {
     void aRegistrationWithTooManyUncleanLogsDisclaimsThemAll() {
         UUID id = new UUID(2, 2);
 
-        submit(new RegisterBroker(1, id, new Endpoint("localhost", 1), "", id, 7, false, PARTITIONS, id, 7, 1), 1);
+        submit(new RegisterBroker(1, id, new Endpoint("localhost", 1), "", id, 7, false, PARTITIONS, id, 7, 1, 0), 1);
 
         assertThat(sent).hasSize(1);
         assertThat(sent.get(0).getRegisterBroker().getPreviousBrokerEpoch()).isEqualTo(Long.MAX_VALUE);

@@ -229,7 +229,6 @@ final class BrokerRole {
                         parts.clock(),
                         parts.loops().memory().limits(),
                         parts.metrics()));
-        int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
         var defaults = ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults());
         defaults.put(ConfigKey.DELETE_TOPIC_ENABLE.name(), config.text(ConfigKey.DELETE_TOPIC_ENABLE));
         AdminBackend admin = new AdminBackend(
@@ -244,7 +243,7 @@ final class BrokerRole {
                 this::snapshot,
                 shared.authorizer(),
                 directory.path().toFile()::getTotalSpace,
-                partitions > 0 ? partitions : shared.memory().limits().partitions());
+                config.partitionLimit(shared.memory().limits()));
         return new BrokerContext(
                 config,
                 identity,
@@ -358,7 +357,8 @@ final class BrokerRole {
                 report.uncleanPartitions(),
                 identity.replicaSecret(),
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                config.partitionLimit(parts.loops().memory().limits()));
     }
 
     private LifecycleTimes times() {

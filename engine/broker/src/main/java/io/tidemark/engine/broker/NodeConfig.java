@@ -11,6 +11,7 @@ import io.tidemark.engine.broker.config.ListenerOverrides;
 import io.tidemark.engine.broker.config.NodeValues;
 import io.tidemark.engine.broker.config.Variables;
 import io.tidemark.engine.group.GroupSettings;
+import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.TopicDefaults;
@@ -329,6 +330,12 @@ public final class NodeConfig {
         return TOPIC_DEFAULTS.entrySet().stream()
                 .filter(pair -> isSet(pair.getValue().name()))
                 .collect(Collectors.toUnmodifiableMap(pair -> pair.getKey().name(), pair -> text(pair.getValue())));
+    }
+
+    /** The most partitions of this broker. */
+    int partitionLimit(MemoryLimits memory) {
+        int configured = (int) number(ConfigKey.MAX_BROKER_PARTITIONS);
+        return configured > 0 ? configured : memory.partitions();
     }
 
     /** The value of {@code message.max.bytes}. */

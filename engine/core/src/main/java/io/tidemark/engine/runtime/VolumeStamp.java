@@ -70,7 +70,8 @@ public final class VolumeStamp {
                     registration.uncleanPartitions(),
                     registration.replicaSecret(),
                     last == null ? -1 : last.brokerEpoch(),
-                    registration.supportedLevel());
+                    registration.supportedLevel(),
+                    registration.partitionLimit());
         }
     }
 

@@ -122,7 +122,8 @@ class VolumeStampTest {
                 List.of(),
                 FIRST,
                 RegisterBroker.NOT_OBSERVED,
-                1);
+                1,
+                0);
         return new Found(true, List.of(known)).checked(registration, TestCluster.image(9));
     }
 }

@@ -162,7 +162,7 @@ public final class ConfigKey {
             "max.broker.partitions",
             "0",
             number(0, Integer.MAX_VALUE),
-            "Most partitions of one broker; each user can create its fair share of them. 0 means one for every 32 KiB of heap.");
+            "Most partitions that can be created on this broker; each user gets its fair share of them. 0 means one for every 32 KiB of heap.");
     public static final Setting<Long> DEFAULT_REPLICATION_FACTOR = ALL.define(
             "default.replication.factor",
             "3",

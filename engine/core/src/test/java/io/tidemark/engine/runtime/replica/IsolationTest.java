@@ -45,7 +45,8 @@ class IsolationTest {
                     List.of(),
                     own,
                     RegisterBroker.NOT_OBSERVED,
-                    FeatureLevel.LATEST));
+                    FeatureLevel.LATEST,
+                    0));
             apply(new ClusterCommand.UnfenceBroker(new ClusterCommand.BrokerLife(id, image.index())));
         }
         hear(2, 3);

@@ -187,7 +187,8 @@ public final class SimBroker extends SimProcess {
                 report.uncleanPartitions(),
                 identity.replicaSecret(),
                 RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST);
+                FeatureLevel.LATEST,
+                0);
     }
 
     private void tick() {
