@@ -220,7 +220,10 @@ public final class ErasureProof {
                 .toList();
         String reason = "the topic is purged, but brokers " + awaited + " have not confirmed that its files"
                 + (copy.getTiered() ? " and its objects in the tier" : "")
-                + " are gone; start or unregister a broker that is down";
+                + " are gone; start or unregister a broker that is down"
+                + (copy.getTiered()
+                        ? ", and check that all reach the tier's store, or replace it with 'tidemark tier init'"
+                        : "");
         String kept = copy.getInReplacedStore() ? REPLACED : ErasedCopies.VERSIONS;
         return new Copy(
                 ErasedCopies.PURGED + copy.getTopic(),
