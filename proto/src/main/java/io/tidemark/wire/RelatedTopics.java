@@ -2,6 +2,7 @@
 package io.tidemark.wire;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
@@ -93,6 +94,15 @@ public final class RelatedTopics {
                                 .addAllAncestorIds(topic.getAncestorIdsList()))
                         .build())
                 .toList();
+    }
+
+    /** The same for a purged topic. */
+    public static TopicDescription describe(PurgedCopy topic) {
+        return TopicDescription.newBuilder()
+                .setName(topic.getTopic())
+                .setTopicId(topic.getTopicId())
+                .setStatus(TopicStatus.newBuilder().addAllAncestorIds(topic.getAncestorIdsList()))
+                .build();
     }
 
     /** Whether the name is one of these, or that of a copy which one of them has replaced. */

@@ -19,7 +19,7 @@ import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.repair.ErasurePlan;
+import io.tidemark.repair.ErasureReports;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RestoreDrillResult;
 import java.time.Duration;
@@ -147,7 +147,7 @@ final class BackupPrune implements Callable<Integer> {
                 problem = "the cluster has none of the repository's topics; check its address and this user's ACLs";
             } else {
                 admin.recordBackups(statuses);
-                ErasurePlan.confirm(admin, pruned, outcome);
+                ErasureReports.confirm(admin, pruned, outcome);
                 return true;
             }
         } catch (TidemarkException e) {

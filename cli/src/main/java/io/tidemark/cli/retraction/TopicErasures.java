@@ -14,7 +14,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.repair.ErasurePlan;
+import io.tidemark.repair.ErasureReports;
 import io.tidemark.text.Durations;
 import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
@@ -124,7 +124,7 @@ public final class TopicErasures implements Callable<Integer> {
 
     private void hurry(Admin admin, List<BackupStatus> reports) {
         try {
-            ErasurePlan.record(admin, reports);
+            ErasureReports.record(admin, reports);
         } catch (TidemarkException refused) {
             session.terminal().warn("The copies keep their rate limit: " + refused.getMessage());
         }

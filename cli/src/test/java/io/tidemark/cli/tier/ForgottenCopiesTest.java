@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Copies that outlast the topic, the link or the read by which a cluster knew of them. */
 @Tag("ci")
@@ -113,6 +115,49 @@ class ForgottenCopiesTest {
 
     @Test
     @Tag("full")
+    void aRestoredTopicTakesOverTheRepositoryOfItsPurgedOriginal() {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            site.run(0, "topic delete t --purge");
+            String repeat = Site.repeat(site.run(0, "topic erase copy --key k-secret0" + YES));
+
+            assertThat(site.run(3, WAIT)).containsPattern("backup-\\S+ +pending");
+            site.run("backup run --repo " + directory);
+            site.run(0, "topic erase copy --key k-secret0 --repo " + directory + repeat + YES);
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("full")
+    void theBackupOfAPurgedCopyIsSearchedBeforeItsRepositoryConfirms(boolean isPurgedFirst) {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            site.run(0, "backup run --repo " + directory);
+            site.run(0, "topic delete copy" + (isPurgedFirst ? " --purge" : ""));
+            String repeat = Site.repeat(site.run(3, ERASE));
+            site.run(0, "backup run --repo " + directory);
+            String prune = "backup prune --keep 30d --record --yes --repo " + directory;
+            site.run(prune);
+            site.run(0, "topic delete copy --purge --if-exists");
+            site.run(prune);
+
+            assertThat(SECRET.filesUnder(directory)).isNotEmpty();
+            assertThat(site.run(3, WAIT)).containsPattern("backup-\\S+ +pending +it has the purged copy copy");
+            site.run(0, ERASE + repeat + " --repo " + directory);
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+
+            site.run(0, "topic erase t --key k-secret1 --repo " + directory + YES);
+            site.run(0, WAIT);
+            assertThat(new MarkerSearch("k-secret1").filesUnder(directory)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aStrayLogOfAnUnknownTopicIsKeptAndPending(@TempDir Path elsewhere) throws IOException {
         try (Site site = new Site(null)) {
             restore(site, "", 2);
@@ -158,10 +203,14 @@ class ForgottenCopiesTest {
             site.run(3, "topic erase t --partition 0 --offsets 0 --repo " + directory + YES);
             assertThat(site.run(3, WAIT)).containsPattern("topic-copy +pending");
             List<Path> objects = site.objects(store, "copy");
+            Path unfinished = Files.copy(
+                    objects.get(0),
+                    Files.createDirectories(store.resolve(".tmp")).resolve("upload"));
             site.run(0, "topic delete copy --purge");
 
             site.run(0, WAIT);
             assertThat(objects).isNotEmpty().noneMatch(Files::exists);
+            assertThat(unfinished).doesNotExist();
         }
     }
 

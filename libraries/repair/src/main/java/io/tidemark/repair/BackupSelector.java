@@ -34,7 +34,7 @@ final class BackupSelector implements Prune.Selector {
     private String erasureId = "";
 
     /**
-     * @param lineage the ids of the topics whose records the chosen ones have
+     * @param lineage the ids of the topics whose records the chosen ones have, and of their purged copies
      * @param partitions only these; empty for all
      */
     BackupSelector(

@@ -2,22 +2,16 @@
 package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
-import io.tidemark.backup.source.ClusterSource;
-import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.ErasureProof;
 import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.v1.BackupStatus;
-import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.ErasureSearch;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
-import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.RetractionParts;
@@ -39,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /** An erasure whose records have been found. Nothing changes before {@link #apply}. */
 public final class ErasurePlan {
     private static final int ID_CHARS = 12;
-    private static final int REPORTS_MAX = 500;
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
     private static final RetractionChange RETRACT = RetractionChange.RETRACTION_CHANGE_RETRACT;
 
@@ -324,8 +317,12 @@ public final class ErasurePlan {
     }
 
     private BackupSelector selector(List<Retraction> known, DeadLetterSearch letterSearch) {
-        Set<ByteString> lineage = chosen(scope).stream()
-                .flatMap(topic -> RelatedTopics.lineage(topic).stream())
+        List<TopicDescription> purged = LaggingCopies.recorded(target.admin).getPurgedCopiesList().stream()
+                .map(RelatedTopics::describe)
+                .toList();
+        Set<ByteString> lineage = Stream.concat(
+                        chosen(scope).stream().flatMap(topic -> RelatedTopics.lineage(topic).stream()),
+                        RelatedTopics.deleted(purged, chosen(scope)).stream().map(TopicDescription::getTopicId))
                 .collect(Collectors.toSet());
         return new BackupSelector(scope, known, lineage, partitionNumbers, letterSearch);
     }
@@ -348,10 +345,6 @@ public final class ErasurePlan {
             unsearched.add("a backup may have matching records that the cluster has deleted; repeat the command with"
                     + " --repo for each repository, and with --repeat");
         }
-    }
-
-    private static String copyName(Repository repository) {
-        return ErasedCopies.backup(ClusterSource.locationId(repository.location()));
     }
 
     /** What the selection matches in the cluster. */
@@ -400,8 +393,12 @@ public final class ErasurePlan {
                 Duration.ZERO,
                 false,
                 selector(all, letterSearch(List.of())).of(stored == null ? "" : stored));
-        confirm(target.admin, repository, outcome);
-        return new Applied(stored, lettersErased, outcome.records(), fenced, obstacles(outcome));
+        return new Applied(
+                stored,
+                lettersErased,
+                outcome.records(),
+                fenced,
+                obstacles(ErasureReports.confirm(target.admin, repository, outcome)));
     }
 
     private static List<String> obstacles(Prune.Outcome outcome) {
@@ -456,27 +453,5 @@ public final class ErasurePlan {
                 .filter(affected::contains)
                 .collect(Collectors.toSet());
         return withSearches(matching, marked, searched, rowId);
-    }
-
-    /** Tells the cluster which erasures a prune has carried out. */
-    public static void confirm(Admin admin, Repository repository, Prune.Outcome outcome) {
-        String name = copyName(repository);
-        List<BackupStatus> reports = outcome.erased().entrySet().stream()
-                .map(topic -> BackupStatus.newBuilder()
-                        .setTopicId(TopicIds.bytes(topic.getKey()))
-                        .addCopies(ErasedCopy.newBuilder()
-                                .setName(name)
-                                .setErasedUntilMs(topic.getValue().untilMs())
-                                .setReason(topic.getValue().reason()))
-                        .build())
-                .toList();
-        record(admin, reports);
-    }
-
-    /** Records any number of reports. */
-    public static void record(Admin admin, List<BackupStatus> reports) {
-        for (int from = 0; from < reports.size(); from += REPORTS_MAX) {
-            admin.recordBackups(reports.subList(from, Math.min(reports.size(), from + REPORTS_MAX)));
-        }
     }
 }

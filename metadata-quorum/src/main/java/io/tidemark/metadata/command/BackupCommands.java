@@ -23,7 +23,7 @@ public final class BackupCommands {
     public static final Table<UUID, BackupStatus> TABLE =
             Table.of("backups", BackupStatus.parser(), BackupCommands::topicId).ownedByTopic(BackupCommands::topicId);
 
-    /** The purged topics whose files and objects are not known to be gone. */
+    /** The last purged topics, and all that lack an erasure. */
     public static final Table<UUID, PurgedCopy> PURGED =
             Table.of("purged-copies", PurgedCopy.parser(), row -> IdCodec.rowKey(row.getTopicId()));
 

@@ -9,6 +9,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.ErasedCopies;
 import java.util.ArrayList;
@@ -130,6 +131,36 @@ final class ErasureRecording {
                 .setReason("'tidemark tier init' has replaced that store; delete its objects under " + tierId
                         + "/, and dismiss it");
         cluster.put(BackupCommands.TABLE, with(rowOf(cluster, topicId), store));
+    }
+
+    /** The copies of a purged topic that lacks an erasure can only confirm it for the topic that has it, so they do that again. */
+    static void inheritCopies(ClusterDraft cluster, Retraction erasure, PurgedCopy purged) {
+        UUID topicId = Uuids.of(erasure.getTopicId());
+        for (String name : purged.getOutsideCopiesList()) {
+            if (!cluster.before().topics().containsKey(topicId)
+                    || cluster.rows(BackupCommands.PURGED).containsKey(topicId)) {
+                markUnconfirmed(cluster, erasure);
+                return;
+            }
+            BackupStatus row = rowOf(cluster, topicId);
+            ErasedCopy.Builder copy = ErasedCopies.named(row, name).toBuilder();
+            if (ErasedCopies.of(row).stream().noneMatch(known -> known.getName().equals(name))) {
+                copy.setReason("it had the purged topic " + purged.getTopic() + "; erase the records there"
+                        + (name.startsWith(ErasedCopies.BACKUP) ? " with --repeat and --repo" : "")
+                        + ", and dismiss it unless it also copies this topic");
+            }
+            copy.setErasedUntilMs(Math.min(copy.getErasedUntilMs(), erasure.getTimeMs() - 1));
+            cluster.put(BackupCommands.TABLE, with(row, copy));
+        }
+    }
+
+    private static void markUnconfirmed(ClusterDraft cluster, Retraction erasure) {
+        Retraction retired = cluster.rows(Retractions.RETIRED).get(Retractions.key(erasure));
+        if (retired != null) {
+            cluster.put(
+                    Retractions.RETIRED,
+                    retired.toBuilder().setUnconfirmed(true).build());
+        }
     }
 
     /** The topic's row in the draft; a new one if it has none. */

@@ -12,23 +12,27 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.ErasureCoverage;
+import io.tidemark.wire.RelatedTopics;
+import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.TopicAncestors;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Keeps the purged topics in {@link BackupCommands#PURGED}. A row costs the brokers nothing until it lacks the erasure of a related topic,
- * made before or after the purge. It then lasts until its bytes are gone, or it is dismissed.
+ * made before or after the purge. They then confirm that its bytes are gone, and that topic takes over its repositories and standbys.
  */
 final class PurgedCopies {
-    /** Of the rows that lack no erasure. Brokers still notice the files of one that gives way, but not its deleted objects. */
+    /** Of the rows that lack no erasure. Brokers still notice the files of one that gives way, but nothing else of it. */
     static final int IDLE_MAX = 1_000;
 
     private PurgedCopies() {}
@@ -50,7 +54,7 @@ final class PurgedCopies {
         if (cluster.rows(BackupCommands.PURGED).size() > IDLE_MAX) {
             cluster.rows(BackupCommands.PURGED).values().stream()
                     .filter(row -> row.getOriginalIdsCount() == 0)
-                    .sorted(Comparator.comparing(PurgedCopy::getTiered)
+                    .sorted(Comparator.comparing((PurgedCopy row) -> row.getTiered() || row.getOutsideCopiesCount() > 0)
                             .thenComparingLong(PurgedCopy::getPurgedIndex)
                             .reversed())
                     .skip(IDLE_MAX)
@@ -59,6 +63,12 @@ final class PurgedCopies {
     }
 
     private static PurgedCopy row(ClusterDraft cluster, TopicImage topic) {
+        List<String> copies = ErasedCopies.of(
+                        ErasedCopies.withOldSource(ErasureRecording.statusOf(cluster, topic.topicId()), topic.status()))
+                .stream()
+                .filter(copy -> !copy.getDismissed())
+                .map(ErasedCopy::getName)
+                .toList();
         return PurgedCopy.newBuilder()
                 .setTopicId(Uuids.toBytes(topic.topicId()))
                 .setTopic(topic.name())
@@ -66,8 +76,12 @@ final class PurgedCopies {
                 .setPurgedIndex(cluster.index())
                 .setTiered(Tiers.rowsOf(cluster.before().rows(Tiers.TABLE), topic.topicId()).stream()
                         .anyMatch(tier -> !tier.getMounted()))
-                .setInReplacedStore(ErasureRecording.statusOf(cluster, topic.topicId()).getCopiesList().stream()
-                        .anyMatch(copy -> copy.getName().startsWith(ErasedCopies.STORE) && !copy.getDismissed()))
+                .setInReplacedStore(copies.stream().anyMatch(name -> name.startsWith(ErasedCopies.STORE)))
+                .addAllOutsideCopies(copies.stream()
+                        .filter(name -> !name.startsWith(ErasedCopies.STORE))
+                        .filter(name -> !List.of(ErasedCopies.REPLICAS, ErasedCopies.TIER)
+                                .contains(name))
+                        .toList())
                 .build();
     }
 
@@ -78,17 +92,18 @@ final class PurgedCopies {
         }
         addForgotten(cluster);
         List<TopicDescription> purged = cluster.rows(BackupCommands.PURGED).values().stream()
-                .map(row -> TopicDescription.newBuilder()
-                        .setName(row.getTopic())
-                        .setTopicId(row.getTopicId())
-                        .setStatus(TopicStatus.newBuilder().addAllAncestorIds(row.getAncestorIdsList()))
-                        .build())
+                .map(RelatedTopics::describe)
                 .toList();
         List<TopicDescription> nameless =
                 purged.stream().filter(PurgedCopies::isForgotten).toList();
         ErasureCoverage coverage = new ErasureCoverage(Erasures.describe(cluster.before(), false), purged, erasures);
+        Map<String, List<TopicDescription>> byName =
+                purged.stream().collect(Collectors.groupingBy(topic -> ReservedNames.formerName(topic.getName())));
         for (Retraction erasure : erasures) {
-            for (List<TopicDescription> copies : List.of(coverage.related(erasure), nameless)) {
+            TopicImage topic = Objects.requireNonNull(cluster.liveTopic(Uuids.of(erasure.getTopicId())));
+            List<TopicDescription> letters =
+                    byName.getOrDefault(topic.name() + ReservedNames.DEAD_LETTER_SUFFIX, List.of());
+            for (List<TopicDescription> copies : List.of(coverage.related(erasure), letters, nameless)) {
                 copies.forEach(copy -> noteLack(cluster, Uuids.of(copy.getTopicId()), erasure));
             }
         }
@@ -124,7 +139,11 @@ final class PurgedCopies {
     /** Does nothing for a topic that exists. */
     private static void noteLack(ClusterDraft cluster, UUID topicId, Retraction erasure) {
         PurgedCopy known = cluster.rows(BackupCommands.PURGED).get(topicId);
-        if (known == null || ErasureCoverage.lacks(known, erasure)) {
+        if (known == null) {
+            return;
+        }
+        ErasureRecording.inheritCopies(cluster, erasure, known);
+        if (known.getGone()) {
             return;
         }
         PurgedCopy.Builder next = known.toBuilder()
@@ -172,7 +191,17 @@ final class PurgedCopies {
                 .build();
         boolean isDismissed = report.getDismissed() && report.getName().equals(ErasedCopies.PURGED + known.getTopic());
         if (isDismissed || (clean.size() == brokerIds.size() && !ErasedCopies.isKeptInStore(next))) {
-            cluster.remove(BackupCommands.PURGED, topicId);
+            cluster.put(
+                    BackupCommands.PURGED,
+                    known.toBuilder()
+                            .setGone(true)
+                            .clearOriginalIds()
+                            .clearLacksFromMs()
+                            .clearCleanBrokerIds()
+                            .clearTiered()
+                            .clearTierKeepsVersions()
+                            .clearInReplacedStore()
+                            .build());
         } else if (!next.equals(known)) {
             cluster.put(BackupCommands.PURGED, next);
         }

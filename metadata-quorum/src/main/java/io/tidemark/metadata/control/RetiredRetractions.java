@@ -41,8 +41,8 @@ final class RetiredRetractions {
                 .filter(Objects::nonNull)
                 .toList();
         purged.forEach(topic -> OldSources.onPurge(cluster, topic));
-        PurgedCopies.onPurge(cluster, purged);
         retire(cluster, rows);
+        PurgedCopies.onPurge(cluster, purged);
         return cluster.done(decision.answer());
     }
 

@@ -21,6 +21,7 @@ import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RetractedSpans;
 import java.util.List;
 import java.util.Objects;
@@ -240,6 +241,14 @@ class ErasureRecordingTest {
         return id;
     }
 
+    private List<UUID> pendingPurges() {
+        Retraction erasure = Erasures.of(cluster.image, TestCluster.TOPIC).get(0);
+        return cluster.image.rows(BackupCommands.PURGED).values().stream()
+                .filter(copy -> ErasureCoverage.lacks(copy, erasure))
+                .map(copy -> Uuids.of(copy.getTopicId()))
+                .toList();
+    }
+
     private void reportGone(UUID topicId, int brokerId, UnaryOperator<ErasedCopy.Builder> content) {
         record(Result.of(
                 topicId,
@@ -253,10 +262,10 @@ class ErasureRecordingTest {
         reportGone(id, 0, copy -> copy);
         reportGone(id, 1, copy -> copy);
         reportGone(id, 2, copy -> copy.setLayout(layout()));
-        assertThat(cluster.image.rows(BackupCommands.PURGED)).containsOnlyKeys(id);
+        assertThat(pendingPurges()).containsExactly(id);
 
         reportGone(id, 2, copy -> copy);
-        assertThat(cluster.image.rows(BackupCommands.PURGED)).isEmpty();
+        assertThat(pendingPurges()).isEmpty();
     }
 
     @Test
@@ -264,10 +273,10 @@ class ErasureRecordingTest {
         UUID id = purgeCopy();
         List.of(0, 1, 2)
                 .forEach(brokerId -> reportGone(id, brokerId, copy -> copy.setTierKeepsVersions(brokerId == 0)));
-        assertThat(cluster.image.rows(BackupCommands.PURGED)).containsOnlyKeys(id);
+        assertThat(pendingPurges()).containsExactly(id);
 
         reportGone(id, 0, copy -> copy.setName("remains-orders.diverged.1").setDismissed(true));
-        assertThat(cluster.image.rows(BackupCommands.PURGED)).isEmpty();
+        assertThat(pendingPurges()).isEmpty();
     }
 
     @Test
@@ -340,5 +349,31 @@ class ErasureRecordingTest {
         confirm("standby-west/dr");
         assertThat(asideUntilMs(aside))
                 .isBetween(rows.get(0).getTimeMs(), rows.get(1).getTimeMs() - 1);
+    }
+
+    @Test
+    void aLaterErasureReachesThePurgedTopicsThatWereItsCopiesOrHadItsLetters() {
+        List<UUID> related = List.of(purge("orders.share-dlq", 1), purge("orders.replaced-a", 2));
+        purge("other", 3);
+
+        change(RetractionChange.RETRACTION_CHANGE_RETRACT, erasure("second"));
+
+        assertThat(cluster.image.rows(BackupCommands.PURGED).values())
+                .filteredOn(copy -> copy.getOriginalIdsCount() > 0)
+                .map(copy -> Uuids.of(copy.getTopicId()))
+                .isEqualTo(related);
+    }
+
+    @Test
+    void theStandbyOfAPurgedCopyMustConfirmToo() {
+        UUID id = new UUID(8, 8);
+        cluster.ok(new ClusterCommand.CreateTopic("orders.replaced-a", id, 1, 1, TestCluster.configs(), List.of()));
+        record(Result.of(id, ErasedCopy.newBuilder().setName("standby-west/dr").build()));
+        reportClean(0, 1, 2);
+        cluster.ok(new ClusterCommand.DeleteTopic(id, 0L));
+        assertThat(isConfirmed()).isFalse();
+
+        confirm("standby-west/dr");
+        assertThat(isConfirmed()).isTrue();
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.engine.runtime.PartitionEngine;
 import io.tidemark.engine.runtime.tier.TierService;
 import io.tidemark.engine.tier.TierException;
 import io.tidemark.engine.tier.TierKey;
+import io.tidemark.engine.tier.TierStore;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.ClusterImage;
@@ -102,12 +103,14 @@ final class PurgeReporter implements AutoCloseable {
     }
 
     private ErasedCopy report(ClusterImage image, PurgedCopy copy) throws TierException {
-        String prefix = TierKey.prefix(Tiers.id(image), Uuids.of(copy.getTopicId()));
-        return ErasedCopy.newBuilder()
-                .setName(ErasedCopies.BROKER + brokerId)
-                .setTierKeepsVersions(
-                        copy.getTiered() && tiers.attached().store().mayHaveVersions(prefix))
-                .build();
+        ErasedCopy.Builder report = ErasedCopy.newBuilder().setName(ErasedCopies.BROKER + brokerId);
+        if (copy.getTiered()) {
+            TierStore objects = tiers.attached().store();
+            objects.deleteUnfinished();
+            report.setTierKeepsVersions(
+                    objects.mayHaveVersions(TierKey.prefix(Tiers.id(image), Uuids.of(copy.getTopicId()))));
+        }
+        return report.build();
     }
 
     private void submit(List<BackupCommands.Result> reports) {

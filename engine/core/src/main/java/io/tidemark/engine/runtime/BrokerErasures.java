@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.ErasedCopies;
 import java.io.IOException;
@@ -38,6 +39,8 @@ final class BrokerErasures {
 
     private static final int REPORTS_MAX = 200;
     private static final long REPORT_TIMEOUT_MS = 5_000;
+
+    private static final PurgedCopy GONE = PurgedCopy.newBuilder().setGone(true).build();
 
     private final int brokerId;
     private final MetadataClient metadata;
@@ -170,7 +173,7 @@ final class BrokerErasures {
             }
             ClusterImage image = metadata.image();
             String unknown = store.findUnknown(id -> image.topics().containsKey(id)
-                    || image.rows(BackupCommands.PURGED).containsKey(id));
+                    || !image.rows(BackupCommands.PURGED).getOrDefault(id, GONE).getGone());
             if (!unknown.isEmpty()) {
                 return unknown
                         + " belongs to no topic that the cluster knows, so it may be a copy; delete it, or move it"

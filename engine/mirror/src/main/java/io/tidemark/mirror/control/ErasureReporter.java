@@ -20,6 +20,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RetractedSpans;
+import io.tidemark.wire.TopicStates;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,9 +98,11 @@ record ErasureReporter(
                                 : ErasedCopies.named(status(image, aside), ErasedCopies.vouched(row))
                                         .getDismissed())) {
                     report.setErasedUntilMs(row.getTimeMs() - 1)
-                            .setReason("its topic " + aside.name()
-                                    + " may have the records; on that cluster, repeat each erasure in that topic"
-                                    + " with --repeat and run 'tidemark topic erasures', or purge it");
+                            .setReason(
+                                    "its topic " + aside.name()
+                                            + " may have the records; on that cluster, purge it, or "
+                                            + (TopicStates.isCopy(aside.state()) ? "make it writable, " : "")
+                                            + "repeat each erasure in that topic with --repeat and run 'tidemark topic erasures'");
                 }
             }
         }

@@ -132,7 +132,8 @@ public final class BackupRequests {
                                 .build())
                         .toList())
                 .addAllPurgedCopies(image.rows(BackupCommands.PURGED).values().stream()
-                        .filter(copy -> copy.getOriginalIdsCount() > 0)
+                        .filter(copy -> copy.getOriginalIdsCount() > 0
+                                || backend.authorizer().allows(context, Permission.TOPIC_DESCRIBE, copy.getTopic()))
                         .toList())
                 .setWallTimeMs(backend.snapshot().get().wallMs())
                 .build();
