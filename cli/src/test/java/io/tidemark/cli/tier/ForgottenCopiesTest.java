@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -87,7 +88,7 @@ class ForgottenCopiesTest {
                 .filter(file -> file.toString().contains("/copy-0."))
                 .findFirst()
                 .orElseThrow();
-        Path log = segment.getParent();
+        Path log = Objects.requireNonNull(segment.getParent());
         Path stray = Files.createDirectory(
                 log.resolveSibling(name.apply(log.getFileName().toString()) + ".stray"));
         Files.copy(segment, stray.resolve(segment.getFileName()));
@@ -205,7 +206,7 @@ class ForgottenCopiesTest {
             List<Path> objects = site.objects(store, "copy");
             Path unfinished = Files.copy(
                     objects.get(0),
-                    Files.createDirectories(store.resolve(".tmp")).resolve("upload"));
+                    Files.createDirectories(store.resolve(".tmp")).resolve(new UUID(5, 5).toString()));
             site.run(0, "topic delete copy --purge");
 
             site.run(0, WAIT);

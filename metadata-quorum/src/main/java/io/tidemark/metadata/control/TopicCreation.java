@@ -2,16 +2,19 @@
 package io.tidemark.metadata.control;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.TopicAncestors;
@@ -20,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Creates a topic with the given replicas or with replicas of its own choice. */
@@ -63,13 +65,21 @@ final class TopicCreation {
         RetractionForks.setAwaiting(cluster, command.linkVersion() != 0 && wanted.getAwaitsRetractions(), status);
         List<ByteString> ancestors =
                 new ArrayList<>(command.linkVersion() == 0 ? List.of() : wanted.getAncestorIdsList());
-        TopicAncestors.of(status).stream()
-                .flatMap(id -> Stream.ofNullable(cluster.before().topics().get(Uuids.of(id))))
-                .forEach(origin -> ancestors.addAll(TopicAncestors.of(origin.status())));
+        TopicAncestors.of(status).forEach(origin -> ancestors.addAll(ancestorsOf(cluster.before(), Uuids.of(origin))));
         StatusRules.addAncestors(cluster, command.topic().topicId(), ancestors, status);
         TopicCreation creation = new TopicCreation(cluster, command.topic(), status.build());
         creation.source = command.linkVersion() == 0 ? TopicStatus.getDefaultInstance() : wanted;
         return creation.decide();
+    }
+
+    /** A backup can restore a copy that was purged. */
+    private static List<ByteString> ancestorsOf(ClusterImage image, UUID topicId) {
+        TopicImage topic = image.topics().get(topicId);
+        return topic != null
+                ? TopicAncestors.of(topic.status())
+                : image.rows(BackupCommands.PURGED)
+                        .getOrDefault(topicId, PurgedCopy.getDefaultInstance())
+                        .getAncestorIdsList();
     }
 
     private Decision decide() {

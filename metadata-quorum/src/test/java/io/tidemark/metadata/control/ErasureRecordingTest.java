@@ -17,6 +17,7 @@ import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -375,5 +376,29 @@ class ErasureRecordingTest {
 
         confirm("standby-west/dr");
         assertThat(isConfirmed()).isTrue();
+    }
+
+    private void restore(String name, UUID id, UUID origin) {
+        cluster.ok(new TopicStateCommands.Create(
+                new ClusterCommand.CreateTopic(name, id, 1, 1, TestCluster.configs(), List.of()),
+                TopicStatus.newBuilder()
+                        .addOrigins(
+                                TopicOrigin.newBuilder().setClusterId("east").setTopicId(Uuids.toBytes(origin)))
+                        .build(),
+                0));
+    }
+
+    @Test
+    void aTopicThatIsRestoredFromAPurgedCopyIsACopyToo() {
+        UUID copy = new UUID(8, 8);
+        restore("copy", copy, TestCluster.TOPIC);
+        cluster.ok(new ClusterCommand.DeleteTopic(copy, 0L));
+
+        restore("back", new UUID(8, 9), copy);
+
+        assertThat(Erasures.coverage(cluster.image)
+                        .lacking(Erasures.of(cluster.image, TestCluster.TOPIC).get(0)))
+                .map(TopicDescription::getName)
+                .containsExactly("back");
     }
 }
