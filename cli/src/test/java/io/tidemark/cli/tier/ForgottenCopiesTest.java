@@ -116,6 +116,24 @@ class ForgottenCopiesTest {
 
     @Test
     @Tag("full")
+    void aDrillOrARestoreAfterAnErasureLeavesNothingPending() {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            site.run(0, ERASE + " --repo " + directory);
+            site.run(0, WAIT);
+
+            site.run(0, "drill restore --repo " + directory);
+            site.run(0, WAIT);
+
+            site.run(0, "topic delete t --purge");
+            site.run(0, "backup restore --topic t --yes --repo " + directory);
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aRestoredTopicTakesOverTheRepositoryOfItsPurgedOriginal() {
         try (Site site = new Site(null)) {
             restore(site, "", 2);

@@ -12,6 +12,7 @@ import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RelatedTopics;
@@ -37,8 +38,17 @@ final class PurgedCopies {
 
     private PurgedCopies() {}
 
-    static void onPurge(ClusterDraft cluster, Collection<TopicImage> purged) {
+    /** Whether a copy is out of the reach of this cluster's brokers and their stores. */
+    static boolean isOutside(String copy) {
+        return !copy.equals(ErasedCopies.REPLICAS)
+                && !copy.equals(ErasedCopies.TIER)
+                && !copy.startsWith(ErasedCopies.STORE);
+    }
+
+    /** @param unfinished their own erasures that the replicas or the tier have not confirmed */
+    static void onPurge(ClusterDraft cluster, Collection<TopicImage> purged, List<Retraction> unfinished) {
         purged.forEach(topic -> cluster.put(BackupCommands.PURGED, row(cluster, topic)));
+        unfinished.forEach(erasure -> awaitRemains(cluster, Uuids.of(erasure.getTopicId()), erasure));
         List<Retraction> erasures = Erasures.withRetired(cluster.before());
         if (!erasures.isEmpty()) {
             ErasureCoverage coverage = Erasures.coverage(cluster.before());
@@ -77,16 +87,16 @@ final class PurgedCopies {
                 .setTiered(Tiers.rowsOf(cluster.before().rows(Tiers.TABLE), topic.topicId()).stream()
                         .anyMatch(tier -> !tier.getMounted()))
                 .setInReplacedStore(copies.stream().anyMatch(name -> name.startsWith(ErasedCopies.STORE)))
-                .addAllOutsideCopies(copies.stream()
-                        .filter(name -> !name.startsWith(ErasedCopies.STORE))
-                        .filter(name -> !List.of(ErasedCopies.REPLICAS, ErasedCopies.TIER)
-                                .contains(name))
-                        .toList())
+                .addAllOutsideCopies(
+                        copies.stream().filter(PurgedCopies::isOutside).toList())
                 .build();
     }
 
-    /** Takes the rows of new erasures. */
-    static void onErasures(ClusterDraft cluster, List<Retraction> erasures) {
+    /** Takes new rows of erasures. One that a restore brings back has reached the purged topics when it was made. */
+    static void onErasures(ClusterDraft cluster, List<Retraction> rows) {
+        List<Retraction> erasures = rows.stream()
+                .filter(row -> topicOf(cluster, row).state() != TopicState.TOPIC_STATE_RESTORING)
+                .toList();
         if (erasures.isEmpty()) {
             return;
         }
@@ -100,13 +110,16 @@ final class PurgedCopies {
         Map<String, List<TopicDescription>> byName =
                 purged.stream().collect(Collectors.groupingBy(topic -> ReservedNames.formerName(topic.getName())));
         for (Retraction erasure : erasures) {
-            TopicImage topic = Objects.requireNonNull(cluster.liveTopic(Uuids.of(erasure.getTopicId())));
             List<TopicDescription> letters =
-                    byName.getOrDefault(topic.name() + ReservedNames.DEAD_LETTER_SUFFIX, List.of());
+                    byName.getOrDefault(topicOf(cluster, erasure).name() + ReservedNames.DEAD_LETTER_SUFFIX, List.of());
             for (List<TopicDescription> copies : List.of(coverage.related(erasure), letters, nameless)) {
                 copies.forEach(copy -> noteLack(cluster, Uuids.of(copy.getTopicId()), erasure));
             }
         }
+    }
+
+    private static TopicImage topicOf(ClusterDraft cluster, Retraction erasure) {
+        return Objects.requireNonNull(cluster.liveTopic(Uuids.of(erasure.getTopicId())));
     }
 
     /** Objects whose topic is no longer known may be those of any topic. Their row has the id as its name. */
@@ -139,11 +152,15 @@ final class PurgedCopies {
     /** Does nothing for a topic that exists. */
     private static void noteLack(ClusterDraft cluster, UUID topicId, Retraction erasure) {
         PurgedCopy known = cluster.rows(BackupCommands.PURGED).get(topicId);
-        if (known == null) {
-            return;
+        if (known != null) {
+            ErasureRecording.inheritCopies(cluster, erasure, known);
+            awaitRemains(cluster, topicId, erasure);
         }
-        ErasureRecording.inheritCopies(cluster, erasure, known);
-        if (known.getGone()) {
+    }
+
+    private static void awaitRemains(ClusterDraft cluster, UUID topicId, Retraction erasure) {
+        PurgedCopy known = cluster.rows(BackupCommands.PURGED).get(topicId);
+        if (known == null || known.getGone()) {
             return;
         }
         PurgedCopy.Builder next = known.toBuilder()

@@ -7,6 +7,7 @@ import io.tidemark.metadata.image.Erasures;
 import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.ErasedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
@@ -27,13 +28,22 @@ final class RetiredRetractions {
             return decision;
         }
         List<Retraction> rows = new ArrayList<>();
+        List<Retraction> unfinished = new ArrayList<>();
         for (UUID topicId : delta.deletedTopics()) {
-            long erasedUntilMs = ErasedCopies.erasedUntilMs(
+            List<ErasedCopy> copies = ErasedCopies.of(
                     Erasures.withOldSource(cluster.before(), topicId, ErasureRecording.statusOf(cluster, topicId)));
             for (Retraction row : Retractions.of(cluster.before(), topicId)) {
+                List<String> pending = copies.stream()
+                        .filter(copy ->
+                                row.getErased() && !copy.getDismissed() && copy.getErasedUntilMs() < row.getTimeMs())
+                        .map(ErasedCopy::getName)
+                        .toList();
                 rows.add(row.toBuilder()
-                        .setUnconfirmed(row.getErased() && row.getTimeMs() > erasedUntilMs)
+                        .setUnconfirmed(pending.stream().anyMatch(PurgedCopies::isOutside))
                         .build());
+                if (!pending.stream().allMatch(PurgedCopies::isOutside)) {
+                    unfinished.add(row);
+                }
             }
         }
         List<TopicImage> purged = delta.deletedTopics().stream()
@@ -42,7 +52,7 @@ final class RetiredRetractions {
                 .toList();
         purged.forEach(topic -> OldSources.onPurge(cluster, topic));
         retire(cluster, rows);
-        PurgedCopies.onPurge(cluster, purged);
+        PurgedCopies.onPurge(cluster, purged, unfinished);
         return cluster.done(decision.answer());
     }
 

@@ -401,4 +401,18 @@ class ErasureRecordingTest {
                 .map(TopicDescription::getName)
                 .containsExactly("back");
     }
+
+    @Test
+    void theBrokersConfirmForATopicThatIsPurgedDuringItsErasure() {
+        cluster.ok(new ClusterCommand.DeleteTopic(TestCluster.TOPIC, 0L));
+        Retraction retired = Erasures.withRetired(cluster.image).get(0);
+        assertThat(retired.getUnconfirmed()).isFalse();
+        assertThat(cluster.image.rows(BackupCommands.PURGED).values())
+                .anyMatch(copy -> ErasureCoverage.lacks(copy, retired));
+
+        List.of(0, 1, 2).forEach(brokerId -> reportGone(TestCluster.TOPIC, brokerId, copy -> copy));
+
+        assertThat(cluster.image.rows(BackupCommands.PURGED).values())
+                .noneMatch(copy -> ErasureCoverage.lacks(copy, retired));
+    }
 }

@@ -138,9 +138,7 @@ class PruneTest {
         return (ObjectStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {ObjectStore.class}, (proxy, method, arguments) -> {
                     hasDeleted.compareAndSet(false, method.getName().equals("delete"));
-                    return method.getName().startsWith("keepsDeleted")
-                            ? hasDeleted.get()
-                            : method.invoke(store, arguments);
+                    return method.getName().contains("Deleted") ? hasDeleted.get() : method.invoke(store, arguments);
                 });
     }
 
