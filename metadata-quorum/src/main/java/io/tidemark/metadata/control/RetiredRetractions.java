@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.command.BackupCommands;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Erasures;
@@ -8,14 +9,18 @@ import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.ErasedCopies;
+import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RetractedSpans;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** Keeps the rows that a prune or a purge removes in {@link Retractions#RETIRED}. The oldest give way, unless they are pending erasures. */
 final class RetiredRetractions {
@@ -59,10 +64,18 @@ final class RetiredRetractions {
     /** Whether the pending erasures alone exceed the table's limit. */
     static boolean isFull(ClusterImage image) {
         return image.rows(Retractions.RETIRED).values().stream()
-                        .filter(Retraction::getUnconfirmed)
+                        .filter(isPending(image.rows(BackupCommands.PURGED).values()))
                         .mapToLong(Retraction::getSerializedSize)
                         .sum()
                 > RetractedSpans.CLUSTER_MAX_BYTES;
+    }
+
+    /** An erasure also waits for the remains of the purged topics that lack it. */
+    private static Predicate<Retraction> isPending(Collection<PurgedCopy> purged) {
+        List<PurgedCopy> awaited =
+                purged.stream().filter(copy -> copy.getOriginalIdsCount() > 0).toList();
+        return row -> row.getUnconfirmed()
+                || (row.getErased() && awaited.stream().anyMatch(copy -> ErasureCoverage.lacks(copy, row)));
     }
 
     static void retire(ClusterDraft cluster, List<Retraction> rows) {
@@ -83,9 +96,11 @@ final class RetiredRetractions {
             bytes += named.getSerializedSize();
         }
         earlier.sort(Comparator.comparingLong(Retraction::getTimeMs).reversed());
+        Predicate<Retraction> isPending =
+                isPending(cluster.rows(BackupCommands.PURGED).values());
         for (Retraction row : earlier) {
             bytes += row.getSerializedSize();
-            if (bytes > RetractedSpans.CLUSTER_MAX_BYTES && !row.getUnconfirmed()) {
+            if (bytes > RetractedSpans.CLUSTER_MAX_BYTES && !isPending.test(row)) {
                 cluster.remove(Retractions.RETIRED, Retractions.key(row));
             }
         }
