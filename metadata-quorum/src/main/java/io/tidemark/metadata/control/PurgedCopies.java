@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Keeps the purged topics in {@link BackupCommands#PURGED}. A row costs the brokers nothing until it lacks the erasure of a related topic,
@@ -106,15 +107,20 @@ final class PurgedCopies {
                 .toList();
         List<TopicDescription> nameless =
                 purged.stream().filter(PurgedCopies::isForgotten).toList();
-        ErasureCoverage coverage = new ErasureCoverage(Erasures.describe(cluster.before(), false), purged, erasures);
+        ErasureCoverage coverage = new ErasureCoverage(
+                Erasures.describe(cluster.before(), false),
+                purged,
+                Stream.concat(Erasures.withRetired(cluster.before()).stream(), erasures.stream())
+                        .toList());
         Map<String, List<TopicDescription>> byName =
                 purged.stream().collect(Collectors.groupingBy(topic -> ReservedNames.formerName(topic.getName())));
         for (Retraction erasure : erasures) {
             List<TopicDescription> letters =
                     byName.getOrDefault(topicOf(cluster, erasure).name() + ReservedNames.DEAD_LETTER_SUFFIX, List.of());
-            for (List<TopicDescription> copies : List.of(coverage.related(erasure), letters, nameless)) {
-                copies.forEach(copy -> noteLack(cluster, Uuids.of(copy.getTopicId()), erasure));
-            }
+            Stream.of(coverage.related(erasure), letters, nameless)
+                    .flatMap(List::stream)
+                    .filter(copy -> !coverage.covers(copy, erasure))
+                    .forEach(copy -> noteLack(cluster, Uuids.of(copy.getTopicId()), erasure));
         }
     }
 
