@@ -123,6 +123,11 @@ public final class ErasedCopies {
                 .toList();
     }
 
+    /** The time up to which a copy has carried out the erasures, or an operator has vouched for it. */
+    public static long settledUntilMs(ErasedCopy copy) {
+        return copy.getDismissed() ? Long.MAX_VALUE : Math.max(copy.getErasedUntilMs(), copy.getDismissedUntilMs());
+    }
+
     /** The time up to which every copy has carried out the erasures. */
     public static long erasedUntilMs(BackupStatus status) {
         return erasedUntilMs(status, "");
@@ -131,9 +136,9 @@ public final class ErasedCopies {
     /** The same for a report to the source of a link, which may once have mirrored this cluster and must not wait for itself. */
     public static long erasedUntilMs(BackupStatus status, String sourceClusterId) {
         return of(status).stream()
-                .filter(copy -> !copy.getDismissed() && !copy.getName().startsWith(STANDBY + sourceClusterId + "/"))
+                .filter(copy -> !copy.getName().startsWith(STANDBY + sourceClusterId + "/"))
                 .filter(copy -> !copy.getName().equals(SOURCE + sourceClusterId))
-                .mapToLong(ErasedCopy::getErasedUntilMs)
+                .mapToLong(ErasedCopies::settledUntilMs)
                 .min()
                 .orElse(0);
     }

@@ -9,7 +9,6 @@ import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the topics that a restore, a mirror or a failback has left with the records of another. Immutable. */
 public final class RelatedTopics {
@@ -49,7 +49,8 @@ public final class RelatedTopics {
         return of(Set.of(row.getTopicId()), row.getSearch().getOriginIdsList());
     }
 
-    private List<TopicDescription> of(Set<ByteString> chosen, List<ByteString> originIds) {
+    /** The same, with further ids that count as origins of the chosen topics. */
+    public List<TopicDescription> of(Set<ByteString> chosen, List<ByteString> originIds) {
         Deque<ByteString> due = new ArrayDeque<>(chosen);
         due.addAll(originIds);
         chosen.stream()
@@ -73,13 +74,24 @@ public final class RelatedTopics {
                 .toList();
     }
 
-    /** The deleted topics that share an origin with one of the given ones, or had its name. */
+    /** The deleted topics that share an origin with one of the given ones or had its name, and the deleted copies of those. */
     public static List<TopicDescription> deleted(List<TopicDescription> deleted, List<TopicDescription> of) {
-        Set<ByteString> ids =
-                of.stream().flatMap(topic -> lineage(topic).stream()).collect(Collectors.toSet());
         Set<String> names = of.stream().map(TopicDescription::getName).collect(Collectors.toSet());
-        return deleted.stream()
-                .filter(topic -> !Collections.disjoint(ids, lineage(topic)) || isFormer(topic.getName(), names))
+        List<ByteString> ids = Stream.concat(
+                        of.stream().flatMap(topic -> lineage(topic).stream()),
+                        deleted.stream()
+                                .filter(topic -> isFormer(topic.getName(), names))
+                                .map(TopicDescription::getTopicId))
+                .toList();
+        return new RelatedTopics(deleted).of(Set.of(), ids);
+    }
+
+    /** The ids by which a topic's deleted copies are related to these topics, and it to them in turn. */
+    public List<ByteString> linksOf(TopicDescription topic, List<TopicDescription> deleted) {
+        return deleted(deleted, List.of(topic)).stream()
+                .flatMap(copy -> lineage(copy).stream())
+                .filter(id -> byLineage.containsKey(id) && !id.equals(topic.getTopicId()))
+                .distinct()
                 .toList();
     }
 

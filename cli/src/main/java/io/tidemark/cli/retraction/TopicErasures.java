@@ -59,8 +59,14 @@ public final class TopicErasures implements Callable<Integer> {
     @Option(
             names = "--dismiss",
             paramLabel = "COPY",
-            description = "Vouch for a pending copy that cannot confirm, such as a standby that is gone. Needs --yes.")
+            description =
+                    "Vouch that a pending copy which cannot confirm has none of the records erased so far. Needs --yes.")
     private @Nullable String dismissed;
+
+    @Option(
+            names = "--gone",
+            description = "With --dismiss: that copy no longer exists, so later erasures do not wait for it either.")
+    private boolean isGone;
 
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
@@ -80,11 +86,14 @@ public final class TopicErasures implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (isGone && dismissed == null) {
+            throw CommandException.usage("--gone needs --dismiss COPY");
+        }
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs();
         ClientConfig config = cluster.clientConfig(Map.of());
         try (Admin admin = session.clients().admin(config)) {
             if (dismissed != null) {
-                dismiss(admin, ErasureProof.of(admin).dismissals(topic, dismissed));
+                dismiss(admin, ErasureProof.of(admin).dismissals(topic, dismissed, isGone));
             }
             List<ErasureProof.Erasure> all = ErasureProof.of(admin).erasures(topic);
             if (all.isEmpty() && !topic.isEmpty()) {

@@ -134,6 +134,24 @@ class ForgottenCopiesTest {
 
     @Test
     @Tag("full")
+    void aCopyOfAPurgedTopicWithTheSameNameIsSearched() {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            site.run(0, "topic delete t --purge");
+            site.run(0, "topic create t --partitions 1");
+            site.run(0, "backup run --repo " + directory);
+
+            site.run(0, ERASE + " --repo " + directory);
+
+            site.run(0, WAIT);
+            assertThat(site.read("copy")).hasSize(1);
+            assertThat(SECRET.filesUnder(site.cluster.dataDirectory(1))).isEmpty();
+            assertThat(SECRET.filesUnder(directory)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aRestoredTopicTakesOverTheRepositoryOfItsPurgedOriginal() {
         try (Site site = new Site(null)) {
             restore(site, "", 2);

@@ -48,6 +48,8 @@ public final class ErasurePlan {
     private final String reason;
     private final @Nullable Repository repository;
     private final List<TopicDescription> topics;
+    /** The deleted and the purged ones. */
+    private final List<TopicDescription> formerTopics;
     /** Empty for all. */
     private final Set<Integer> partitionNumbers;
 
@@ -91,6 +93,11 @@ public final class ErasurePlan {
         this.reason = isUnchecked ? "(unchecked selection) " + reason : reason;
         this.repository = repository;
         this.topics = target.topics();
+        this.formerTopics = Stream.concat(
+                        RelatedTopics.describe(target.admin.listDeletedTopics()).stream(),
+                        LaggingCopies.recorded(target.admin).getPurgedCopiesList().stream()
+                                .map(RelatedTopics::describe))
+                .toList();
         requireDiscreet(named.selection().content(), reason);
         if (repository != null) {
             repository.requireCluster(target.admin.describeCluster().getClusterId());
@@ -175,7 +182,11 @@ public final class ErasurePlan {
 
     private Scope withRelated(Scope named) {
         List<TransferPartition> partitions = new ArrayList<>(named.partitions());
-        for (TopicDescription topic : new RelatedTopics(topics).of(named.topicIds())) {
+        RelatedTopics related = new RelatedTopics(topics);
+        List<ByteString> links = chosen(named).stream()
+                .flatMap(topic -> related.linksOf(topic, formerTopics).stream())
+                .toList();
+        for (TopicDescription topic : related.of(named.topicIds(), links)) {
             if (!namesOffsets(named.selection())
                     && !TopicStates.isCopy(topic.getStatus().getState())) {
                 LogScanner.partitionsOf(topic).stream()
@@ -285,6 +296,7 @@ public final class ErasurePlan {
         Map<ByteString, List<Retraction>> byTopic =
                 found.stream().collect(Collectors.groupingBy(Retraction::getTopicId));
         List<Retraction> all = new ArrayList<>();
+        RelatedTopics related = new RelatedTopics(topics);
         for (TopicDescription topic : topics) {
             ByteString topicId = topic.getTopicId();
             if (topicIds.contains(topicId) || byTopic.containsKey(topicId)) {
@@ -295,8 +307,11 @@ public final class ErasurePlan {
                         .setWholeKeys(first.getWholeKeys() || (!erasureId.equals(id) && selectsWholeKeys()))
                         .setSearch(ErasureSearch.newBuilder()
                                 .addAllPartitions(searched.unseen.getOrDefault(topicId, List.of()))
-                                .addAllOriginIds(RelatedTopics.lineage(topic).stream()
+                                .addAllOriginIds(Stream.concat(
+                                                RelatedTopics.lineage(topic).stream(),
+                                                related.linksOf(topic, formerTopics).stream())
                                         .filter(other -> !other.equals(topicId))
+                                        .distinct()
                                         .toList()))
                         .build());
                 all.addAll(own.subList(1, own.size()));
@@ -317,12 +332,10 @@ public final class ErasurePlan {
     }
 
     private BackupSelector selector(List<Retraction> known, DeadLetterSearch letterSearch) {
-        List<TopicDescription> purged = LaggingCopies.recorded(target.admin).getPurgedCopiesList().stream()
-                .map(RelatedTopics::describe)
-                .toList();
         Set<ByteString> lineage = Stream.concat(
                         chosen(scope).stream().flatMap(topic -> RelatedTopics.lineage(topic).stream()),
-                        RelatedTopics.deleted(purged, chosen(scope)).stream().map(TopicDescription::getTopicId))
+                        RelatedTopics.deleted(formerTopics, chosen(scope)).stream()
+                                .map(TopicDescription::getTopicId))
                 .collect(Collectors.toSet());
         return new BackupSelector(scope, known, lineage, partitionNumbers, letterSearch);
     }

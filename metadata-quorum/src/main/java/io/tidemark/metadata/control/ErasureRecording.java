@@ -52,7 +52,7 @@ final class ErasureRecording {
                     : ErasedCopies.backup(reported.getLocationId());
             ErasedCopy known = ErasedCopies.named(row, name);
             return reported.hasMirror() || known.getDismissed()
-                    ? with(row, known.toBuilder().clearDismissed())
+                    ? with(row, known.toBuilder().clearDismissed().clearGone())
                     : row;
         }
         ErasedCopy known = ErasedCopies.named(row, given.getName());
@@ -67,12 +67,17 @@ final class ErasureRecording {
                     ? confirmIfClean(cluster, topic, with(row, given.toBuilder()), erasures)
                     : row;
         } else if (given.getDismissed()) {
-            return with(row, known.toBuilder().setDismissed(true));
+            return with(row, known.toBuilder().setDismissed(true).setGone(given.getGone()));
         }
         // No copy can confirm an erasure that is yet to be made.
         long untilMs = Math.max(Math.min(given.getErasedUntilMs(), lastMs), known.getErasedUntilMs());
         return with(
-                row, given.toBuilder().setErasedUntilMs(untilMs).setHurried(known.getHurried() && untilMs < lastMs));
+                row,
+                given.toBuilder()
+                        .clearGone()
+                        .setDismissedUntilMs(known.getDismissedUntilMs())
+                        .setErasedUntilMs(untilMs)
+                        .setHurried(known.getHurried() && untilMs < lastMs));
     }
 
     /** Once no broker has the records, none can get them back from another, so the confirmation is final. */
@@ -94,7 +99,7 @@ final class ErasureRecording {
         long lastMs = Erasures.lastMs(erasures);
         ErasedCopy.Builder tier = ErasedCopies.named(row, ErasedCopies.TIER).toBuilder();
         if (reports.stream().anyMatch(ErasedCopy::getTierKeepsVersions)) {
-            tier.clearDismissed().setReason(ErasedCopies.VERSIONS);
+            tier.clearDismissed().clearGone().setReason(ErasedCopies.VERSIONS);
         } else {
             tier.clearReason().setErasedUntilMs(lastMs);
         }
@@ -109,14 +114,27 @@ final class ErasureRecording {
                 && report.getTierReason().isEmpty();
     }
 
-    /** An erasure that another cluster has made may be older than those that this cluster's copies have confirmed. */
+    /**
+     * Nobody has vouched for a new erasure. One that another cluster has made may also be older than those that this cluster's copies
+     * have confirmed.
+     */
     static void onNewErasure(ClusterDraft cluster, UUID topicId, long timeMs) {
         BackupStatus row = cluster.rows(BackupCommands.TABLE).get(topicId);
-        if (row != null && row.getCopiesList().stream().anyMatch(copy -> copy.getErasedUntilMs() >= timeMs)) {
-            BackupStatus.Builder lowered = row.toBuilder();
-            lowered.getCopiesBuilderList()
-                    .forEach(copy -> copy.setErasedUntilMs(Math.min(copy.getErasedUntilMs(), timeMs - 1)));
+        if (row == null) {
+            return;
+        }
+        BackupStatus.Builder lowered = row.toBuilder();
+        lowered.getCopiesBuilderList().forEach(copy -> reopen(copy, timeMs));
+        if (!lowered.build().equals(row)) {
             cluster.put(BackupCommands.TABLE, lowered.build());
+        }
+    }
+
+    private static void reopen(ErasedCopy.Builder copy, long timeMs) {
+        copy.setErasedUntilMs(Math.min(copy.getErasedUntilMs(), timeMs - 1));
+        if (!copy.getGone() && !copy.getName().startsWith(ErasedCopies.VOUCHED)) {
+            long dismissedMs = copy.getDismissed() ? Long.MAX_VALUE : copy.getDismissedUntilMs();
+            copy.setDismissedUntilMs(Math.min(dismissedMs, timeMs - 1)).clearDismissed();
         }
     }
 
@@ -129,7 +147,7 @@ final class ErasureRecording {
         ErasedCopy.Builder store = ErasedCopy.newBuilder()
                 .setName(ErasedCopies.STORE + tierId)
                 .setReason("'tidemark tier init' has replaced that store; delete its objects under " + tierId
-                        + "/, and dismiss it");
+                        + "/, and dismiss it with --gone");
         cluster.put(BackupCommands.TABLE, with(rowOf(cluster, topicId), store));
     }
 
@@ -145,11 +163,13 @@ final class ErasureRecording {
             BackupStatus row = rowOf(cluster, topicId);
             ErasedCopy.Builder copy = ErasedCopies.named(row, name).toBuilder();
             if (ErasedCopies.of(row).stream().noneMatch(known -> known.getName().equals(name))) {
-                copy.setReason("it had the purged topic " + purged.getTopic() + "; erase the records there"
-                        + (name.startsWith(ErasedCopies.BACKUP) ? " with --repeat and --repo" : "")
+                copy.setReason("it had the purged topic " + purged.getTopic() + "; "
+                        + (name.startsWith(ErasedCopies.BACKUP)
+                                ? "repeat the erasure with --repeat and --repo"
+                                : "purge or resync that topic there")
                         + ", and dismiss it unless it also copies this topic");
             }
-            copy.setErasedUntilMs(Math.min(copy.getErasedUntilMs(), erasure.getTimeMs() - 1));
+            reopen(copy, erasure.getTimeMs());
             cluster.put(BackupCommands.TABLE, with(row, copy));
         }
     }

@@ -29,7 +29,7 @@ final class OldSources {
         BackupStatus status =
                 ErasedCopies.withOldSource(ErasureRecording.statusOf(cluster, purged.topicId()), purged.status());
         for (ErasedCopy copy : ErasedCopies.of(status)) {
-            if (copy.getName().startsWith(ErasedCopies.SOURCE) && !copy.getDismissed()) {
+            if (copy.getName().startsWith(ErasedCopies.SOURCE) && !copy.getGone()) {
                 keep(cluster, successor, copy.getName().substring(ErasedCopies.SOURCE.length()));
             }
         }

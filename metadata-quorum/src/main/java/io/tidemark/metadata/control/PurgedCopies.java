@@ -77,7 +77,7 @@ final class PurgedCopies {
         List<String> copies = ErasedCopies.of(
                         ErasedCopies.withOldSource(ErasureRecording.statusOf(cluster, topic.topicId()), topic.status()))
                 .stream()
-                .filter(copy -> !copy.getDismissed())
+                .filter(copy -> !copy.getGone())
                 .map(ErasedCopy::getName)
                 .toList();
         return PurgedCopy.newBuilder()

@@ -39,8 +39,7 @@ final class RetiredRetractions {
                     Erasures.withOldSource(cluster.before(), topicId, ErasureRecording.statusOf(cluster, topicId)));
             for (Retraction row : Retractions.of(cluster.before(), topicId)) {
                 List<String> pending = copies.stream()
-                        .filter(copy ->
-                                row.getErased() && !copy.getDismissed() && copy.getErasedUntilMs() < row.getTimeMs())
+                        .filter(copy -> row.getErased() && ErasedCopies.settledUntilMs(copy) < row.getTimeMs())
                         .map(ErasedCopy::getName)
                         .toList();
                 rows.add(row.toBuilder()

@@ -31,6 +31,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ErasureRecordingTest {
     private final TestCluster cluster = TestCluster.withPartition(1, 0, 1).upgraded();
@@ -414,5 +416,18 @@ class ErasureRecordingTest {
 
         assertThat(cluster.image.rows(BackupCommands.PURGED).values())
                 .noneMatch(copy -> ErasureCoverage.lacks(copy, retired));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDismissalCoversLaterErasuresOnlyIfItsCopyIsGone(boolean isGone) {
+        report("standby-west/dr", copy -> copy.setDismissed(true).setGone(isGone));
+        long firstMs = Erasures.lastMs(Erasures.of(cluster.image, TestCluster.TOPIC));
+
+        change(RetractionChange.RETRACTION_CHANGE_RETRACT, erasure("second"));
+        reportClean(0, 1, 2);
+
+        assertThat(isConfirmed()).isEqualTo(isGone);
+        assertThat(ErasedCopies.erasedUntilMs(status())).isGreaterThanOrEqualTo(firstMs);
     }
 }

@@ -161,13 +161,17 @@ public final class ErasureProof {
         return copies(row).stream().noneMatch(copy -> copy.state.equals(PENDING));
     }
 
-    /** The reports by which an operator vouches for a copy, in the topics in which it is pending. */
-    public List<BackupStatus> dismissals(String topic, String name) {
+    /**
+     * The reports by which an operator vouches for a copy, in the topics in which it is pending.
+     *
+     * @param isGone whether that also holds for later erasures
+     */
+    public List<BackupStatus> dismissals(String topic, String name, boolean isGone) {
         if (name.startsWith(ErasedCopies.PURGED)) {
             return rows(topic).stream()
                     .flatMap(this::purged)
                     .filter(copy -> name.equals(ErasedCopies.PURGED + copy.getTopic()))
-                    .map(copy -> dismissal(copy.getTopicId(), name))
+                    .map(copy -> dismissal(copy.getTopicId(), name, false))
                     .distinct()
                     .toList();
         }
@@ -176,17 +180,18 @@ public final class ErasureProof {
                         copies(row).stream().anyMatch(copy -> copy.name.equals(name) && copy.state.equals(PENDING)))
                 .map(row -> coverage.lacking(row)
                         .filter(copy -> live.containsKey(copy.getTopicId()) && name.equals(TOPIC + copy.getName()))
-                        .map(copy -> dismissal(copy.getTopicId(), ErasedCopies.vouched(row)))
+                        .map(copy -> dismissal(copy.getTopicId(), ErasedCopies.vouched(row), false))
                         .findAny()
-                        .orElse(dismissal(row.getTopicId(), name)))
+                        .orElse(dismissal(row.getTopicId(), name, isGone)))
                 .distinct()
                 .toList();
     }
 
-    private static BackupStatus dismissal(ByteString topicId, String name) {
+    private static BackupStatus dismissal(ByteString topicId, String name, boolean isGone) {
         return BackupStatus.newBuilder()
                 .setTopicId(topicId)
-                .addCopies(ErasedCopy.newBuilder().setName(name).setDismissed(true))
+                .addCopies(
+                        ErasedCopy.newBuilder().setName(name).setDismissed(true).setGone(isGone))
                 .build();
     }
 
@@ -261,7 +266,10 @@ public final class ErasureProof {
             } else if (copy.getName().equals(ErasedCopies.REPLICAS)) {
                 copies.addAll(ownCopies(row, status));
             } else if (!(isOnDisks && copy.getName().equals(ErasedCopies.TIER))) {
-                copies.add(new Copy(copy.getName(), copy.getDismissed() ? DISMISSED : PENDING, reason(row, copy)));
+                copies.add(new Copy(
+                        copy.getName(),
+                        ErasedCopies.settledUntilMs(copy) >= row.getTimeMs() ? DISMISSED : PENDING,
+                        reason(row, copy)));
             }
         }
         return copies;
@@ -272,7 +280,7 @@ public final class ErasureProof {
             return copy.getReason();
         } else if (copy.getName().startsWith(ErasedCopies.SOURCE)) {
             return "the old source may have the records, and does not mirror this cluster yet; run 'tidemark mirror"
-                    + " failback', or dismiss it if it is gone or you have erased them there";
+                    + " failback', or dismiss it once you have erased them there, or with --gone";
         } else if (copy.getName().startsWith(ErasedCopies.BACKUP)) {
             return "it needs a backup, and then 'tidemark backup prune --record'";
         }
