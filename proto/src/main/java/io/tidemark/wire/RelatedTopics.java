@@ -122,6 +122,13 @@ public final class RelatedTopics {
         return names.contains(ReservedNames.formerName(name));
     }
 
+    /** The topics among these that had the default dead letters of a name. */
+    public static Stream<TopicDescription> letters(List<TopicDescription> topics, String name) {
+        String letters = name + ReservedNames.DEAD_LETTER_SUFFIX;
+        return topics.stream()
+                .filter(topic -> topic.getName().startsWith(letters) && isFormer(topic.getName(), Set.of(letters)));
+    }
+
     /** See {@link TopicAncestors#lineage}. */
     public static Set<ByteString> lineage(TopicDescription topic) {
         return TopicAncestors.lineage(topic.getTopicId(), topic.getStatus());

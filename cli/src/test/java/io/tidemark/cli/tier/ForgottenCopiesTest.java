@@ -150,6 +150,25 @@ class ForgottenCopiesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"t.share-dlq", "t"})
+    @Tag("full")
+    void aPruneConfirmsNothingForAPurgedOriginalOrLetterTopicThatWasNotSearched(String purged) {
+        try (Site site = new Site(null)) {
+            restore(site, "", 2);
+            site.run(0, "topic create --partitions 1 --if-not-exists " + purged);
+            site.write(purged, "k-secret", 1);
+            site.run(0, "backup run --repo " + directory);
+            site.run(0, "topic delete --purge " + purged);
+            site.run(3, "topic erase --key k-secret0" + YES + (purged.equals("t") ? " copy" : " t"));
+            site.run(0, "backup run --repo " + directory);
+            site.run("backup prune --keep 30d --record --yes --repo " + directory);
+
+            assertThat(SECRET.filesUnder(directory)).isNotEmpty();
+            assertThat(site.run(3, WAIT)).containsPattern("backup-\\S+ +pending");
+        }
+    }
+
     @Test
     @Tag("full")
     void aRestoredTopicTakesOverTheRepositoryOfItsPurgedOriginal() {

@@ -2,6 +2,7 @@
 package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Sends a cluster the reports on the copies of its erasures. */
 public final class ErasureReports {
@@ -54,7 +56,13 @@ public final class ErasureReports {
     private static void withholdForPurged(
             Admin admin, Repository repository, String name, Map<UUID, Prune.Erased> erased) {
         DescribeBackupsResponse recorded = admin.describeBackups();
+        Catalog catalog = repository.storedCatalog();
+        // The cluster withholds the names that this user may not describe.
         List<TopicDescription> purged = recorded.getPurgedCopiesList().stream()
+                .map(copy -> catalog.topic(TopicIds.of(copy.getTopicId()))
+                        .filter(topic -> copy.getTopic().isEmpty())
+                        .map(topic -> copy.toBuilder().setTopic(topic.name()).build())
+                        .orElse(copy))
                 .map(RelatedTopics::describe)
                 .toList();
         if (purged.isEmpty()) {
@@ -67,17 +75,21 @@ public final class ErasureReports {
                 .filter(row -> row.getTimeMs() > confirmedMs.getOrDefault(row.getTopicId(), 0L))
                 .sorted(Comparator.comparingLong(Retraction::getTimeMs))
                 .toList();
-        Set<ByteString> purgedIds =
-                purged.stream().map(TopicDescription::getTopicId).collect(Collectors.toSet());
+        Set<ByteString> storedIds = purged.stream()
+                .map(TopicDescription::getTopicId)
+                .filter(id -> catalog.topic(TopicIds.of(id))
+                        .filter(topic -> !catalog.timelines(topic).isEmpty())
+                        .isPresent())
+                .collect(Collectors.toSet());
         ErasureCoverage coverage = new ErasureCoverage(RelatedTopics.describe(admin.listTopics()), purged, rows);
         for (Retraction row : rows) {
             UUID topicId = TopicIds.of(row.getTopicId());
             Prune.Erased claimed = erased.get(topicId);
             if (claimed != null && claimed.untilMs() >= row.getTimeMs()) {
-                coverage.lacking(row)
-                        .filter(copy -> purgedIds.contains(copy.getTopicId())
-                                && Prune.lacksErasure(
-                                        repository, TopicIds.of(copy.getTopicId()), RetractedSpans.idOf(row)))
+                Stream.concat(coverage.related(row).stream(), RelatedTopics.letters(purged, row.getTopic()))
+                        .filter(copy -> storedIds.contains(copy.getTopicId()) && !coverage.covers(copy, row))
+                        .filter(copy ->
+                                !repository.wasSearched(TopicIds.of(copy.getTopicId()), RetractedSpans.idOf(row)))
                         .findFirst()
                         .ifPresent(
                                 copy -> erased.put(topicId, new Prune.Erased(row.getTimeMs() - 1, reason(row, copy))));

@@ -16,17 +16,14 @@ import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RelatedTopics;
-import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.TopicAncestors;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -112,11 +109,10 @@ final class PurgedCopies {
                 purged,
                 Stream.concat(Erasures.withRetired(cluster.before()).stream(), erasures.stream())
                         .toList());
-        Map<String, List<TopicDescription>> byName =
-                purged.stream().collect(Collectors.groupingBy(topic -> ReservedNames.formerName(topic.getName())));
         for (Retraction erasure : erasures) {
-            List<TopicDescription> letters =
-                    byName.getOrDefault(topicOf(cluster, erasure).name() + ReservedNames.DEAD_LETTER_SUFFIX, List.of());
+            List<TopicDescription> letters = RelatedTopics.letters(
+                            purged, topicOf(cluster, erasure).name())
+                    .toList();
             Stream.of(coverage.related(erasure), letters, nameless)
                     .flatMap(List::stream)
                     .filter(copy -> !coverage.covers(copy, erasure))

@@ -244,7 +244,9 @@ final class RetractionChanges {
             ErasureRecording.onNewErasure(cluster, Uuids.of(row.getTopicId()), row.getTimeMs());
             newErasures.add(row);
         }
-        cluster.put(Retractions.TABLE, row.toBuilder().clearTopic().build());
+        cluster.put(
+                Retractions.TABLE,
+                row.toBuilder().clearTopic().clearUnconfirmed().build());
         return null;
     }
 

@@ -430,4 +430,17 @@ class ErasureRecordingTest {
         assertThat(isConfirmed()).isEqualTo(isGone);
         assertThat(ErasedCopies.erasedUntilMs(status())).isGreaterThanOrEqualTo(firstMs);
     }
+
+    @Test
+    void aRestoredRowIsNotThatOfAPurgedTopic() {
+        change(
+                RetractionChange.RETRACTION_CHANGE_COPY,
+                erasure("restored").toBuilder()
+                        .setVersion(1)
+                        .setTimeMs(1)
+                        .setUnconfirmed(true)
+                        .build());
+
+        assertThat(Erasures.of(cluster.image, TestCluster.TOPIC)).hasSize(2).noneMatch(Retraction::getUnconfirmed);
+    }
 }

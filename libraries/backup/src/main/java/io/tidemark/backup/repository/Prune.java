@@ -3,15 +3,12 @@ package io.tidemark.backup.repository;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
-import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Pack;
-import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.v1.Retraction;
-import io.tidemark.wire.RetractedSpans;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -112,22 +109,6 @@ public final class Prune {
                 }
             }
         }
-    }
-
-    /** Whether a repository has records of a topic, but has neither stored an erasure in it nor searched it for that. */
-    public static boolean lacksErasure(Repository repository, UUID topicId, String erasureId) {
-        Catalog catalog = repository.storedCatalog();
-        return catalog.topic(topicId)
-                        .filter(topic -> !catalog.timelines(topic).isEmpty())
-                        .filter(topic -> new StoredRetractions(topic)
-                                .erasures().stream().noneMatch(row -> RetractedSpans.idOf(row)
-                                        .equals(erasureId)))
-                        .isPresent()
-                && repository
-                        .storage()
-                        .store()
-                        .find(ChunkErasure.searchedKey(topicId, erasureId))
-                        .isEmpty();
     }
 
     private static boolean isPrunedSince(Repository snapshot) {

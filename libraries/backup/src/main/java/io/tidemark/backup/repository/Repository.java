@@ -158,7 +158,7 @@ public final class Repository {
     }
 
     /** Has the last restorable point of the repository and of each topic, but not all earlier ones. */
-    Catalog storedCatalog() {
+    public Catalog storedCatalog() {
         return catalog;
     }
 

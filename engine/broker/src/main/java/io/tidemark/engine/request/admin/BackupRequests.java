@@ -132,8 +132,11 @@ public final class BackupRequests {
                                 .build())
                         .toList())
                 .addAllPurgedCopies(image.rows(BackupCommands.PURGED).values().stream()
-                        .filter(copy -> copy.getOriginalIdsCount() > 0
-                                || backend.authorizer().allows(context, Permission.TOPIC_DESCRIBE, copy.getTopic()))
+                        .map(copy -> copy.getOriginalIdsCount() > 0
+                                        || backend.authorizer()
+                                                .allows(context, Permission.TOPIC_DESCRIBE, copy.getTopic())
+                                ? copy
+                                : copy.toBuilder().clearTopic().build())
                         .toList())
                 .setWallTimeMs(backend.snapshot().get().wallMs())
                 .build();
