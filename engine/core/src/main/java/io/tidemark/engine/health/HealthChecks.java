@@ -23,10 +23,13 @@ public final class HealthChecks {
     private static final int PROBES_PER_TIMEOUT = 4;
 
     /**
-     * The limit for waits that can be long on a healthy broker: the probe's fsync on a busy disk, and a step that is using the
-     * CPU, such as the first append, which loads the storage classes.
+     * The limit for waits that can be long on a healthy broker: the probe's fsync on a busy disk, a step on a slow disk, and a step
+     * that is using the CPU, such as the first append, which loads the storage classes.
      */
     private static final int LENIENT_TIMEOUTS = 5;
+
+    /** A step may need this many fsyncs in a row. The journal needs six when it grows, commits and ends a checkpoint. */
+    private static final int FSYNCS_PER_STEP = 8;
 
     private final long timeoutMs;
     private final long intervalMs;
@@ -39,6 +42,11 @@ public final class HealthChecks {
     private long observedMs;
     private @Nullable Future<?> diskWrite;
     private long diskWriteStartedMs;
+    /** How long the latest probe was seen to wait. */
+    private long diskWaitMs;
+    /** The same for the latest one that has completed. */
+    private long fsyncMs;
+
     private boolean hasWorkerFailed;
     private volatile HealthGrade storage = HealthGrade.OK;
     private volatile HealthReport report = HealthReport.NONE;
@@ -114,10 +122,15 @@ public final class HealthChecks {
             isComputing |= worker.hasComputedSince(observedMs - timeoutMs);
         }
         // Only progress ends a failure. A blocked thread that polls also accumulates CPU time eventually.
-        HealthGrade grade =
-                isComputing && !hasWorkerFailed ? gradeLeniently(longestMs) : HealthGrade.of(longestMs, timeoutMs);
+        boolean isExcused = (isComputing || isDiskSlow()) && !hasWorkerFailed;
+        HealthGrade grade = isExcused ? gradeLeniently(longestMs) : HealthGrade.of(longestMs, timeoutMs);
         hasWorkerFailed = grade == HealthGrade.FAILED;
         return grade;
+    }
+
+    /** Whether each fsync returns within the timeout, but those of one step may not. */
+    private boolean isDiskSlow() {
+        return FSYNCS_PER_STEP * fsyncMs >= timeoutMs && Math.max(fsyncMs, diskWaitMs) < timeoutMs;
     }
 
     private HealthGrade gradeLeniently(long waitedMs) {
@@ -128,9 +141,12 @@ public final class HealthChecks {
     private HealthGrade checkDisk() {
         long waitedMs = observedMs - diskWriteStartedMs;
         if (diskWrite != null && !diskWrite.isDone()) {
+            diskWaitMs = waitedMs;
             return gradeLeniently(waitedMs);
         }
+        fsyncMs = diskWaitMs;
         if (waitedMs >= intervalMs) {
+            diskWaitMs = 0;
             diskWriteStartedMs = observedMs;
             diskWrite = diskProbe.get();
         }

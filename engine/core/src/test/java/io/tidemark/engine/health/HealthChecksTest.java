@@ -20,6 +20,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 
 class HealthChecksTest {
@@ -33,6 +35,8 @@ class HealthChecksTest {
     private ClusterImage image = brokers(4, 5);
     private HealthChecks checks = checks(TIMEOUT_MS);
     private long nowMs = -1_000_000;
+    private long fsyncMs;
+    private long diskWriteStartedMs;
 
     private final class Worker implements Progress {
         @Override
@@ -51,7 +55,11 @@ class HealthChecksTest {
                 4,
                 timeoutMs,
                 List.of(new Worker()),
-                () -> diskWrite,
+                () -> {
+                    diskWriteStartedMs = nowMs;
+                    diskWrite = fsyncMs == 0 ? diskWrite : new CompletableFuture<>();
+                    return diskWrite;
+                },
                 peer -> {
                     probed.add(peer.brokerId());
                     return response;
@@ -77,6 +85,9 @@ class HealthChecksTest {
     private HealthReport after(long durationMs) {
         for (long passedMs = 0; passedMs < durationMs; passedMs += 50) {
             nowMs += 50;
+            if (fsyncMs > 0 && nowMs - diskWriteStartedMs >= fsyncMs) {
+                diskWrite.complete(true);
+            }
             checks.onTick(image, nowMs);
         }
         return checks.report();
@@ -105,6 +116,34 @@ class HealthChecksTest {
         cpuNanos = () -> (nowMs + 1_000_000) * 20_000;
         assertThat(after(9_000).storage()).isEqualTo(SLOW);
         assertThat(after(2_000).storage()).isEqualTo(FAILED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {350, 900, 1_400})
+    void aStepOfSeveralSlowFsyncsFailsOnlyIfItNeverEnds(long eachMs) {
+        after(1_000);
+        fsyncMs = eachMs;
+        worker = () -> 7;
+        assertThat(after(6 * eachMs).storage()).isEqualTo(SLOW);
+        assertThat(after(11_000 - 6 * eachMs).storage()).isEqualTo(FAILED);
+    }
+
+    @Test
+    void aSlowDiskThatHangsExcusesNoStep() {
+        fsyncMs = 900;
+        after(5_000);
+        fsyncMs = Long.MAX_VALUE;
+        worker = () -> 7;
+        assertThat(after(2_600).storage()).isEqualTo(FAILED);
+    }
+
+    @Test
+    void aDiskThatIsFastAgainExcusesNoStep() {
+        fsyncMs = 900;
+        after(5_000);
+        fsyncMs = 50;
+        worker = () -> 7;
+        assertThat(after(2_100).storage()).isEqualTo(FAILED);
     }
 
     @Test
