@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
-import java.lang.reflect.Field;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitToRun;
 
@@ -15,12 +14,6 @@ final class CacheEviction {
 
     /** The eviction thread of a log. Close it before the log, without holding the log's lock. */
     static AwaitToRun of(RaftLog log) {
-        try {
-            Field field = log.getClass().getDeclaredField("cacheEviction");
-            field.setAccessible(true);
-            return (AwaitToRun) field.get(log);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Apache Ratis is not supported", e);
-        }
+        return (AwaitToRun) RatisFields.get(log, "cacheEviction");
     }
 }

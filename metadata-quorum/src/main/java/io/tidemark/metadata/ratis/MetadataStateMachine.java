@@ -160,6 +160,7 @@ final class MetadataStateMachine extends BaseStateMachine {
             return -1;
         }
         snapshots.save(applied, feed.image());
+        events.onSnapshot(applied.getIndex());
         LOG.info("snapshot of the metadata image taken at {}", applied);
         return applied.getIndex();
     }

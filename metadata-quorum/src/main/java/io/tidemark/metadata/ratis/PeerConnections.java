@@ -2,7 +2,6 @@
 package io.tidemark.metadata.ratis;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,20 +23,14 @@ final class PeerConnections {
     /** Does nothing if the peer already has this address. May block for seconds while the old connection closes. */
     static void route(RaftServer server, RaftPeer peer) {
         PeerProxyMap<?> proxies = ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
-        try {
-            synchronized (field(PeerProxyMap.class, "resetLock").get(proxies)) {
-                proxies.addRaftPeers(peer);
-                Map<?, ?> entries =
-                        (Map<?, ?>) field(PeerProxyMap.class, "peers").get(proxies);
-                Object entry = Objects.requireNonNull(entries.get(peer.getId()));
-                Field target = field(entry.getClass(), "peer");
-                if (((RaftPeer) target.get(entry)).getAddress().equals(peer.getAddress())) {
-                    return;
-                }
-                target.set(entry, peer);
+        synchronized (RatisFields.get(proxies, "resetLock")) {
+            proxies.addRaftPeers(peer);
+            Map<?, ?> entries = (Map<?, ?>) RatisFields.get(proxies, "peers");
+            Object entry = Objects.requireNonNull(entries.get(peer.getId()));
+            if (((RaftPeer) RatisFields.get(entry, "peer")).getAddress().equals(peer.getAddress())) {
+                return;
             }
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Apache Ratis is not supported", e);
+            RatisFields.set(entry, "peer", peer);
         }
         proxies.resetProxy(peer.getId());
     }
@@ -46,21 +39,11 @@ final class PeerConnections {
     static void reconnect(RaftServer server, RaftPeerId peer) throws IOException {
         PeerProxyMap<?> proxies = ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
         Object client = proxies.getProxy(peer);
-        try {
-            for (String name : List.of("channel", "hbChannel")) {
-                if (field(client.getClass(), name).get(client) instanceof ManagedChannel channel) {
-                    channel.shutdownNow();
-                }
+        for (String name : List.of("channel", "hbChannel")) {
+            if (RatisFields.get(client, name) instanceof ManagedChannel channel) {
+                channel.shutdownNow();
             }
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("this version of Apache Ratis is not supported", e);
         }
         proxies.resetProxy(peer);
-    }
-
-    private static Field field(Class<?> type, String name) throws NoSuchFieldException {
-        Field field = type.getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 }

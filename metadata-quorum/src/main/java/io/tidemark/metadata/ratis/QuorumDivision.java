@@ -132,7 +132,7 @@ final class QuorumDivision {
         return server;
     }
 
-    private RaftServer.Division division() throws IOException {
+    RaftServer.Division division() throws IOException {
         return server().getDivision(groupId);
     }
 
@@ -422,6 +422,15 @@ final class QuorumDivision {
         } catch (IOException | IllegalStateException e) {
             LOG.trace("The Raft division is not available", e);
             return List.of();
+        }
+    }
+
+    /** See {@link PastConfigurations#drop}. */
+    void dropPastConfigurations(long snapshotIndex) {
+        try {
+            PastConfigurations.drop(division(), snapshotIndex);
+        } catch (IOException | IllegalStateException e) {
+            LOG.trace("The Raft division is not available", e);
         }
     }
 

@@ -438,6 +438,14 @@ public final class QuorumNode implements AutoCloseable {
         }
 
         @Override
+        public void onSnapshot(long index) {
+            QuorumNode told = node;
+            if (told != null) {
+                told.division.dropPastConfigurations(index);
+            }
+        }
+
+        @Override
         public void onLogging(long callId) {
             QuorumNode told = node;
             if (told != null) {

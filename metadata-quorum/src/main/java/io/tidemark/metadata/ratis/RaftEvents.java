@@ -19,6 +19,9 @@ interface RaftEvents {
     /** A request with this call id is about to enter the log. No request enters it without this call. */
     void onLogging(long callId);
 
+    /** This node has saved a snapshot at the index. */
+    void onSnapshot(long index);
+
     /** The state machine was closed, by this node or by Ratis. */
     void onClosed();
 

@@ -168,6 +168,9 @@ class MetadataStateMachineTest {
         public void onLogging(long callId) {}
 
         @Override
+        public void onSnapshot(long index) {}
+
+        @Override
         public void onClosed() {}
 
         @Override
