@@ -20,6 +20,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.warning.Names;
+import io.tidemark.wire.OffsetGaps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -182,12 +183,16 @@ public final class CleanupPlan {
                 .toList();
         LogRanges ranges = LogRanges.of(consumer, all);
         List<TopicPartition> used = all.stream()
-                .filter(each -> ranges.end(each) > ranges.start(each))
+                .filter(each -> records(change.topic, each, ranges.start(each), ranges.end(each)) > 0)
                 .toList();
         CleanupRules after = change.after;
         if (after.expiresSoonerThan(change.before)) {
             long count = used.stream()
-                    .mapToLong(each -> keptFrom(consumer, each, after).orElse(ranges.end(each)) - ranges.start(each))
+                    .mapToLong(each -> records(
+                            change.topic,
+                            each,
+                            ranges.start(each),
+                            keptFrom(consumer, each, after).orElse(ranges.end(each))))
                     .sum();
             if (count > 0) {
                 steps.add(
@@ -202,6 +207,11 @@ public final class CleanupPlan {
         if (after.compactsMoreThan(change.before) && !used.isEmpty()) {
             steps.add("let compaction delete more records of " + name + ", down to the last of each key");
         }
+    }
+
+    /** The most records that a range of offsets can have. */
+    private static long records(TopicDescription topic, TopicPartition partition, long from, long to) {
+        return to - from - OffsetGaps.count(topic.getStatus(), partition.partition(), from, to);
     }
 
     /** The first record that is known to outlast the change. Retention never deletes beyond such a record. */

@@ -310,6 +310,27 @@ class TopicDefaultsTest {
     }
 
     @Test
+    void theOffsetsThatARestoreSkipsAreNotRecordsToDelete(@TempDir Path repo) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of());
+                Admin admin = Admin.create(cluster.clientConfig())) {
+            admin.createTopic("sparse", 3, 1, Map.of());
+            admin.createTopic("empty", 1, 1, Map.of());
+            write(cluster, "sparse", -2 * HOUR_MS);
+            run(cluster, 0, "backup run --repo " + repo);
+            run(cluster, 0, "topic delete sparse --purge");
+            run(cluster, 0, "topic delete empty --purge");
+            run(cluster, 0, "backup restore --yes --repo " + repo);
+
+            run(cluster, 0, "topic release sparse");
+            run(cluster, 0, "topic release empty");
+            run(cluster, 0, "topic alter empty --set cleanup.policy=compact");
+            assertThat(run(cluster, 2, "topic alter sparse --set retention.ms=1h")
+                            .err())
+                    .contains("up to 1 record(s) of sparse");
+        }
+    }
+
+    @Test
     void aCommandDoesNotActOnAnotherClusterAtTheAddressOfTheNamedOne(@TempDir Path named) throws IOException {
         create("bystander", "one");
         String description = "{\"clusterId\": \"%s\", \"bootstrap\": \"" + CLUSTER.address(1) + "\"}";
