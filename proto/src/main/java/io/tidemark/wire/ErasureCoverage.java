@@ -23,6 +23,7 @@ public final class ErasureCoverage {
     private final Map<String, Set<ByteString>> erasedIn;
 
     private final Map<ByteString, List<TopicDescription>> related = new HashMap<>();
+    private final List<TopicDescription> deleted;
 
     /**
      * For one state of a cluster.
@@ -31,6 +32,7 @@ public final class ErasureCoverage {
      * @param rows those of all erasures, with the retired ones
      */
     public ErasureCoverage(List<TopicDescription> live, List<TopicDescription> deleted, Collection<Retraction> rows) {
+        this.deleted = List.copyOf(deleted);
         erasedIn = rows.stream()
                 .collect(Collectors.groupingBy(
                         RetractedSpans::idOf, Collectors.mapping(Retraction::getTopicId, Collectors.toSet())));
@@ -86,6 +88,11 @@ public final class ErasureCoverage {
     public static boolean lacks(PurgedCopy copy, Retraction row) {
         return row.getTimeMs() >= copy.getLacksFromMs()
                 && copy.getOriginalIdsList().contains(row.getTopicId());
+    }
+
+    /** Like {@link #lacking}, and also the deleted topics that had the default dead letters of the row's topic, which has this name. */
+    public Stream<TopicDescription> lackingWithLetters(Retraction row, String name) {
+        return Stream.concat(lacking(row), RelatedTopics.letters(deleted, name).filter(topic -> !covers(topic, row)));
     }
 
     /** The copies that lack the row's erasure. */

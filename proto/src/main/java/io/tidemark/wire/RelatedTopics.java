@@ -123,7 +123,7 @@ public final class RelatedTopics {
     }
 
     /** The topics among these that had the default dead letters of a name. */
-    public static Stream<TopicDescription> letters(List<TopicDescription> topics, String name) {
+    static Stream<TopicDescription> letters(List<TopicDescription> topics, String name) {
         String letters = name + ReservedNames.DEAD_LETTER_SUFFIX;
         return topics.stream()
                 .filter(topic -> topic.getName().startsWith(letters) && isFormer(topic.getName(), Set.of(letters)));

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Sends a cluster the reports on the copies of its erasures. */
 public final class ErasureReports {
@@ -86,8 +85,8 @@ public final class ErasureReports {
             UUID topicId = TopicIds.of(row.getTopicId());
             Prune.Erased claimed = erased.get(topicId);
             if (claimed != null && claimed.untilMs() >= row.getTimeMs()) {
-                Stream.concat(coverage.related(row).stream(), RelatedTopics.letters(purged, row.getTopic()))
-                        .filter(copy -> storedIds.contains(copy.getTopicId()) && !coverage.covers(copy, row))
+                coverage.lackingWithLetters(row, row.getTopic())
+                        .filter(copy -> storedIds.contains(copy.getTopicId()))
                         .filter(copy ->
                                 !repository.wasSearched(TopicIds.of(copy.getTopicId()), RetractedSpans.idOf(row)))
                         .findFirst()

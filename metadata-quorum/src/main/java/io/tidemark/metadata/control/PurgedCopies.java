@@ -110,12 +110,10 @@ final class PurgedCopies {
                 Stream.concat(Erasures.withRetired(cluster.before()).stream(), erasures.stream())
                         .toList());
         for (Retraction erasure : erasures) {
-            List<TopicDescription> letters = RelatedTopics.letters(
-                            purged, topicOf(cluster, erasure).name())
-                    .toList();
-            Stream.of(coverage.related(erasure), letters, nameless)
-                    .flatMap(List::stream)
-                    .filter(copy -> !coverage.covers(copy, erasure))
+            Stream.concat(
+                            coverage.lackingWithLetters(
+                                    erasure, topicOf(cluster, erasure).name()),
+                            nameless.stream().filter(copy -> !coverage.covers(copy, erasure)))
                     .forEach(copy -> noteLack(cluster, Uuids.of(copy.getTopicId()), erasure));
         }
     }
