@@ -29,7 +29,7 @@
         <configuration>
           <protocVersion>${protoc.version}</protocVersion>
           <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
-          <!-- Not the default, where a build of 0.3.0 has left the same classes in subdirectories. -->
+          <!-- Not the default, where a build of an earlier commit may have left the same classes in subdirectories. -->
           <outputDirectory>${project.build.directory}/generated-sources/messages</outputDirectory>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <binaryMavenPlugins>

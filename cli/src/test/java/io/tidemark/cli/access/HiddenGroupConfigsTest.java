@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups and restores by users that have only the ACLs which release 0.3.0 needed. */
+/** Backups and restores by users whose ACLs do not let them read the configs of groups. */
 @Tag("full")
 @Timeout(240)
 class HiddenGroupConfigsTest {

@@ -79,7 +79,7 @@ class QuorumReserveTest {
         assertThat(fatal).hasSize(1);
     }
 
-    /** Release 0.2.0 deleted its reserve when it stopped, which left 16 to 24 MiB plus its preallocations. */
+    /** A stored directory may have had its reserve deleted at the stop, which left 16 to 24 MiB plus its preallocations. */
     @ParameterizedTest
     @ValueSource(ints = {2, 16, 24, 31})
     void startsWithLittleSpaceAndNoReserve(int freeMib) throws Exception {

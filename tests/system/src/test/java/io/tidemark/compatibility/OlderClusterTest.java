@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A running cluster of 0.4.0 refuses a rolling upgrade unharmed, and migrates once it has stopped, even without one node. */
+/** A running cluster at feature level 11 refuses a rolling upgrade unharmed, and migrates once it has stopped, even without one node. */
 @Tag("full")
 @Timeout(600)
 class OlderClusterTest {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tiered topic, the share group, the carried users and the version 3 backup that 0.4.0 wrote open intact. */
+/** The tiered topic, the share group, the carried users and the version 3 backup of feature level 11 open intact. */
 @Timeout(300)
 class ReleasedLevel11Test {
     private static final Release RELEASE = Release.V0_4_0;

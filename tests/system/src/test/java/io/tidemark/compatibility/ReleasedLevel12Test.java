@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two sites, three voters, retractions, offset gap and version 4 backup that 0.5.0 wrote open intact. */
+/** The two sites, three voters, retractions, offset gap and version 4 backup of feature level 12 open intact. */
 @Timeout(300)
 class ReleasedLevel12Test {
     private static final Release RELEASE = Release.V0_5_0;

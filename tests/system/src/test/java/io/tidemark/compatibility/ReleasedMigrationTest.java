@@ -86,7 +86,7 @@ class ReleasedMigrationTest {
         }
     }
 
-    /** Release 0.5.0 keeps the level of 0.2.0, at which the name is a user's. */
+    /** The cluster has stayed at feature level 7, at which the name is a user's. */
     @Test
     @Tag("full")
     void aUsersTopicWithTheNameOfTheTransactionTopicKeepsItsRecordsAndOffsets() throws IOException {

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Two one-node clusters. The source has the {@link SampleData}, Kafka groups, a user, ACLs, quotas, two backup
- * repositories and, from 0.3.0, the {@link SampleTransactions}. The target mirrors it, and has Kafka groups and access rules of its own.
+ * repositories and, from feature level 10, the {@link SampleTransactions}. The target mirrors it, and has Kafka groups and access rules of its own.
  */
 final class SampleSites implements AutoCloseable {
     static final String PASSWORD = "a released password";

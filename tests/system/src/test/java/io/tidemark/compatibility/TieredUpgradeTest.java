@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node on the data of 0.3.0 gets a store at the start that migrates it. */
+/** A node with data of feature level 10 gets a store at the start that migrates it. */
 @Tag("full")
 @Timeout(300)
 class TieredUpgradeTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the upgrade page's own commands on three hosts that have 0.5.0 in a plain directory, while a client writes. */
+/** Runs the upgrade page's own commands on three hosts that have the previous release in a plain directory, while a client writes. */
 @Tag("full")
 class HostUpgradeTest {
     private static final String SERVERS = "node1.example.net:9092,node2.example.net:9092,node3.example.net:9092";

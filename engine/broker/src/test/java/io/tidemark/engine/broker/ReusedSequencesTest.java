@@ -92,7 +92,7 @@ class ReusedSequencesTest {
         assertOnlyRetriesAreAcknowledged();
     }
 
-    /** Release 0.3.0 left no file of digests. */
+    /** A stored log need not have a file of digests. */
     @Test
     @Tag("full")
     void stateWithoutDigestsAcknowledgesNothingThatItCannotCompare() throws Exception {

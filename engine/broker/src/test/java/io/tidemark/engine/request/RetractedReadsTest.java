@@ -210,7 +210,7 @@ class RetractedReadsTest {
         assertThat(fetch(backup).getBatches()).isNotEmpty();
     }
 
-    /** The fetch of a mirror of release 0.5.0 or earlier that has no position. */
+    /** The fetch of a mirror that cannot handle bitmaps and has no position. */
     private FetchRequest.Builder copy(long offset) {
         ControllerTerm term =
                 ControllerTerm.newBuilder().setId(7).setStartedMs(1).build();

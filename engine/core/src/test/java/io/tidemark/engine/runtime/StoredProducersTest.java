@@ -64,7 +64,7 @@ class StoredProducersTest {
 
     @Test
     void headersThatAnEarlierReleaseLeftGoWithoutAnotherWrite(@TempDir Path directory) throws IOException {
-        // A log without producer state compacts as 0.2.0 did.
+        // A log without producer state compacts by its keys alone.
         try (ChronicleLogStore store = ChronicleLogStore.open(directory);
                 PartitionLog log = open(store)) {
             rewriteAllKeys(log, 1);

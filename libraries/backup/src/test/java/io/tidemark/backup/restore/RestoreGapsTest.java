@@ -86,7 +86,7 @@ class RestoreGapsTest extends TransactionalSource {
         assertThat(gapsAfter(LATEST.with(Flag.REPLACE), "debits")).containsExactly("2..2002");
     }
 
-    /** A prune by release 0.4.0 would rewrite the catalog without the gaps. */
+    /** A prune by a tool for backup version 3 would rewrite the catalog without the gaps. */
     @Test
     void theJournalHasFormatVersion4OnceItDescribesAGap() {
 

@@ -172,7 +172,7 @@ class BackupRollbackTest {
                 .lastRestorableMs();
     }
 
-    /** Rewrites the timeline as release 0.2.0 stores it. */
+    /** Rewrites the timeline without its last batch, which a stored one need not have. */
     private void dropLastBatch() {
         Repository repository = Repository.open(store, null);
         Timeline now = repository.catalog().timelines().get(0);

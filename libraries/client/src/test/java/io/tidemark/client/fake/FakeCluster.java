@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Brokers on loopback that share one in-memory state under this object's lock. */
 public final class FakeCluster implements AutoCloseable {
-    /** Reported only with the brokers, as by a node up to 0.3.0. */
+    /** Reported only with the brokers. */
     public static final long METADATA_INDEX = 42;
 
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
@@ -45,7 +45,7 @@ public final class FakeCluster implements AutoCloseable {
 
     final AtomicInteger fetchCalls = new AtomicInteger();
     final AtomicInteger openFetchStreams = new AtomicInteger();
-    /** Whether the brokers lack fetch streams and shared produce messages, as those of 0.2.0 do. */
+    /** Whether the brokers lack fetch streams and shared produce messages. */
     volatile boolean isOld;
     /** Whether fetches get no response. */
     volatile boolean ignoresFetches;

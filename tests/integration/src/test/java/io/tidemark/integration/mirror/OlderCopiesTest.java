@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.roaringbitmap.RoaringBitmap;
 
-/** What a cluster does with callers that cannot handle bitmaps. A tool of release 0.5.0 sends no format. */
+/** What a cluster does with callers that cannot handle bitmaps. Such a tool sends no format. */
 @Tag("ci")
 class OlderCopiesTest {
     private static final String NAME = "orders";
