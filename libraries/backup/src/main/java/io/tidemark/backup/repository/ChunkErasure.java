@@ -237,17 +237,19 @@ final class ChunkErasure {
     }
 
     private String obstacle(Prune.Result swept, long unreadablePacks, boolean isOvertaking) {
+        // Only the erasure's command has the selection, so a prune cannot finish its search.
+        String again = selector.erasureId().isEmpty() ? "prune again" : "repeat the erasure with --repeat and --repo";
         if (hasUnreadable || unreadablePacks > 0) {
-            return "some packs are unreadable; run 'tidemark backup repair', and prune again";
+            return "some packs are unreadable; run 'tidemark backup repair', and " + again;
         } else if (swept.refusedObjects() > 0) {
-            return "the store has refused to delete replaced objects; prune again once their lock has ended";
+            return "the store has refused to delete replaced objects; " + again + " once their lock has ended";
         } else if (isOvertaking && isActive()) {
             return "a prune or backup that was replaced before its end may still write a pack with the records; "
                     + PackWrites.EXPIRY_MINUTES
-                    + " minutes after that, prune again, or repeat the erasure with --repeat";
+                    + " minutes after that, " + again;
         }
         return hasUncommitted
-                ? "a running or interrupted backup has uncommitted packs or records; run it, and then repeat this command with --repeat"
+                ? "a running or interrupted backup has uncommitted packs or records; run it, and then " + again
                 : "";
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
+import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.HookedStore;
 import io.tidemark.backup.model.ModelLog;
 import io.tidemark.backup.model.ModelSource;
@@ -18,6 +19,7 @@ import io.tidemark.backup.store.StoreException;
 import io.tidemark.v1.Retraction;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -161,6 +163,34 @@ class PruneTest {
                     .isNotEmpty()
                     .allSatisfy(erased -> assertThat(erased.reason()).contains("versions"));
         }
+    }
+
+    /** A prune lacks the selection, so it cannot finish a search. */
+    @ParameterizedTest
+    @CsvSource({"'',prune again,--repeat", "a,--repeat,prune again"})
+    void anUnfinishedErasureNamesTheCommandThatCanFinishIt(String searchedId, String right, String wrong) {
+        List<String> packs = new ArrayList<>();
+        store.forEach(Layout.PACKS, object -> packs.add(object.key()));
+        packs.forEach(store::delete);
+        Prune.Selector erasure = new Prune.Selector() {
+            @Override
+            public List<Retraction> erasures(TopicHistory topic) {
+                Retraction.Builder row =
+                        Retraction.newBuilder().setId("a").setErased(true).setTimeMs(1);
+                row.addSpansBuilder().setEndOffset(1_000);
+                return List.of(row.build());
+            }
+
+            @Override
+            public String erasureId() {
+                return searchedId;
+            }
+        };
+
+        assertThat(Prune.run(Repository.open(store, null), 0, Duration.ZERO, false, erasure)
+                        .obstacle())
+                .contains("unreadable", right)
+                .doesNotContain(wrong);
     }
 
     /** It can have read them before the cluster removed them, and commit them after the search. */
