@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * the grace period after a prune. The caller closes the store.
  */
 public final class Repository {
+    /** A prune that removes erased records deletes the objects that it replaces at once, also under a reader. */
+    private static final String UNLESS_PRUNED =
+            "If a prune or an erasure has run meanwhile, repeat this command. Otherwise run 'tidemark backup verify'";
+
     private static final int INTERLUDES_MAX = 100_000;
     private static final int INTERLUDES_AROUND = 64;
 
@@ -287,7 +291,7 @@ public final class Repository {
     Index index(String key) {
         return storage.findIndex(key)
                 .orElseThrow(() -> storage.corrupt(
-                        key, "is missing or corrupt, and so is its copy. Run 'tidemark backup verify' for details"));
+                        key, "is missing or corrupt, and so is its copy. " + UNLESS_PRUNED + " for details"));
     }
 
     private byte[] range(Pack pack, Chunk first, int length) {
@@ -308,6 +312,6 @@ public final class Repository {
         return storage.corrupt(
                 pack.key(),
                 problem + ". It contains offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of "
-                        + partition + ". Run 'tidemark backup verify' to list all affected offsets");
+                        + partition + ". " + UNLESS_PRUNED + " to list all affected offsets");
     }
 }
