@@ -327,6 +327,10 @@ class TopicDefaultsTest {
             assertThat(run(cluster, 2, "topic alter sparse --set retention.ms=1h")
                             .err())
                     .contains("up to 1 record(s) of sparse");
+
+            run(cluster, 0, "backup restore --replace --again --yes --repo " + repo);
+            assertThat(run(cluster, 0, "backup finish --topic empty").out()).contains("it has no records");
+            assertThat(run(cluster, 0, "backup finish --topic sparse").out()).contains("only copy");
         }
     }
 

@@ -18,6 +18,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.OffsetGaps;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -203,8 +204,11 @@ public final class FinishPlanner {
 
     private void planReplaced(TopicDescription restored, TopicDescription topic) {
         List<ReplicaDescription> logs = home.logs(topic);
-        boolean isEmpty =
-                !logs.isEmpty() && logs.stream().allMatch(log -> log.getLogStartOffset() >= log.getHighWatermark());
+        boolean isEmpty = !logs.isEmpty()
+                && logs.stream()
+                        .allMatch(log -> OffsetGaps.after(
+                                        topic.getStatus().getGapsList(), log.getPartition(), log.getLogStartOffset())
+                                >= log.getHighWatermark());
         String contents = "it may be the only copy of the records that the restore discarded";
         Optional<String> obstacle = obstacle(restored, topic);
         if (obstacle.isPresent()) {
