@@ -108,7 +108,7 @@ final class PlanText {
     }
 
     private static void printPartitions(Terminal terminal, Findings findings) {
-        Table table = new Table("PARTITION", "OFFSETS", "RETRACTED", "KEPT BETWEEN THEM");
+        Table table = new Table("PARTITION", "OFFSETS", "SELECTED", "KEPT BETWEEN THEM");
         findings.counts.forEach((partition, counts) -> table.row(
                 partition, counts.firstOffset() + "-" + counts.lastOffset(), counts.records(), counts.keptBetween()));
         table.print(terminal);
