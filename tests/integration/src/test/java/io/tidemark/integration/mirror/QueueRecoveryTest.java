@@ -166,10 +166,11 @@ class QueueRecoveryTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("ci")
     void aRunningWorkerFollowsASwitchoverAndLeavesTheOldGroup() {
         workOn("roam");
-        WEST.mirrors.create(EAST.spec("roam").build());
+        WEST.mirrors.create(
+                EAST.spec("roam").clearGroups().setRedirectClients(true).build());
         awaitCopied(EAST, WEST, "roam");
         try (QueueWorker worker = new QueueWorker(EAST, "roam")) {
             worker.receiveUntil("d");
@@ -180,7 +181,9 @@ class QueueRecoveryTest {
 
             assertThat(worker.receiveUntil("f")).containsExactly("f");
             worker.finish(ACCEPT, "f");
+            WEST.awaitCommitted("roam", "roam", 6);
             EAST.awaitCommitted("roam", "roam", 6);
+            assertThat(EAST.groups.describeGroup("roam").getMembersList()).isEmpty();
         }
     }
 

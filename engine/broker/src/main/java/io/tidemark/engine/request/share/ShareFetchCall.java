@@ -290,6 +290,13 @@ final class ShareFetchCall {
     private boolean startRead() {
         for (Iterator<Part> candidates = readable.iterator(); candidates.hasNext(); ) {
             Part part = candidates.next();
+            // Progress on the old source of a switch would keep the reversed link from copying the group's state.
+            Refusal moved = TopicAccess.checkMovedRead(context, parts.image(), part.result.getTopic());
+            if (moved != null) {
+                fail(part, moved);
+                candidates.remove();
+                continue;
+            }
             HostedShares.Opened opened = shares.open(part.id, Objects.requireNonNull(session).user);
             HostedShare share = opened.share();
             if (share == null) {
