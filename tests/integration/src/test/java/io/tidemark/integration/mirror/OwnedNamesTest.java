@@ -70,7 +70,7 @@ class OwnedNamesTest {
             }
             active.awaitWrite();
             active.stop();
-            awaitOrders(east, active.acknowledged);
+            east.awaitRecords("orders", orders(active.acknowledged));
         }
     }
 
@@ -86,7 +86,8 @@ class OwnedNamesTest {
             assertThat(west.failBackIncrementally("dr").getFullCopiesList()).isEmpty();
             stale.assertRefused();
             active.stop();
-            awaitOrders(east, active.acknowledged);
+            // The failover has skipped the offset of the lost tail.
+            east.awaitRecordsAndGaps("orders", orders(active.acknowledged));
         }
     }
 
@@ -239,9 +240,8 @@ class OwnedNamesTest {
                 .isTrue());
     }
 
-    private static void awaitOrders(LinkSite site, List<String> later) {
-        site.awaitRecords(
-                "orders", Stream.concat(Stream.of("a"), later.stream()).toArray(String[]::new));
+    private static String[] orders(List<String> later) {
+        return Stream.concat(Stream.of("a"), later.stream()).toArray(String[]::new);
     }
 
     private static void assertCannotCreate(LinkSite site, String topic) {

@@ -277,7 +277,11 @@ class QueueHistoryTest {
                 IntStream.range(0, PARTITIONS).forEach(number -> producer.send(record(queue, number, last.get(number)))
                         .join());
                 Polling.await().until(() -> {
-                    worker.poll(Duration.ofMillis(50)).forEach(job -> delivered.add(LinkSite.text(job.record())));
+                    // The jobs behind an offset gap come only once those before it are finished.
+                    for (ShareRecord job : worker.poll(Duration.ofMillis(50))) {
+                        delivered.add(LinkSite.text(job.record()));
+                        worker.acknowledge(job, Acknowledgement.ACCEPT);
+                    }
                     return delivered.containsAll(last);
                 });
             }
