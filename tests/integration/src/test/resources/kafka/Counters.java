@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.KafkaStreams;
@@ -20,17 +23,20 @@ import org.rocksdb.Options;
 /**
  * Runs Streams instances that count the keys 0 to 29 of "events" in RocksDB, until standard input ends. Arguments: the bootstrap
  * servers, then each instance as APPLICATION/NUMBER. The words "transactional" and "standby" in an application's name enable those
- * features. StreamsHost reads the output.
+ * features. A line of input restarts the instance that it names. StreamsHost reads the output.
  */
 public class Counters {
     public static void main(String[] arguments) throws Exception {
-        Map<String, KafkaStreams> instances = new TreeMap<>();
+        Map<String, KafkaStreams> instances = new ConcurrentSkipListMap<>();
         for (int i = 1; i < arguments.length; i++) {
             instances.put(arguments[i], start(arguments[0], arguments[i]));
         }
         Thread reporter = new Thread(() -> report(instances));
         reporter.start();
-        System.in.readAllBytes();
+        new BufferedReader(new InputStreamReader(System.in)).lines().forEach(name -> {
+            instances.get(name).close();
+            instances.put(name, start(arguments[0], name));
+        });
         reporter.interrupt();
         reporter.join();
         instances.values().forEach(KafkaStreams::close);
@@ -47,6 +53,7 @@ public class Counters {
         Map<String, Object> config = new HashMap<>();
         config.put("bootstrap.servers", bootstrap);
         config.put("application.id", name.split("/")[0]);
+        config.put("client.id", name.replace('/', '_'));
         config.put("state.dir", "state/" + name);
         config.put("processing.guarantee", "exactly_once_v2");
         config.put("enable.transactional.statestores", name.contains("transactional"));

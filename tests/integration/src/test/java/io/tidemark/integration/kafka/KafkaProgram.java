@@ -59,6 +59,13 @@ public final class KafkaProgram implements AutoCloseable {
         return Files.readString(output);
     }
 
+    /** Writes to standard input, and leaves it open. */
+    public void send(String input) throws IOException {
+        var stdin = process.outputWriter(StandardCharsets.UTF_8);
+        stdin.write(input);
+        stdin.flush();
+    }
+
     /** Standard output and standard error so far. */
     public String output() throws IOException {
         return Files.readString(output);

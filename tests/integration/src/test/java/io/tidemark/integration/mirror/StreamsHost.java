@@ -4,6 +4,9 @@ package io.tidemark.integration.mirror;
 import io.tidemark.integration.kafka.KafkaProgram;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +24,12 @@ final class StreamsHost implements AutoCloseable {
     private static final Path SOURCE =
             Path.of("src/test/resources/kafka/Counters.java").toAbsolutePath();
 
+    /** Streams usually handles a corrupted task within a second. */
+    private static final Duration IDLE = Duration.ofSeconds(20);
+
     final List<String> applications;
+    private final Map<IdleTasks.Task, Long> idleSinceNanos = new HashMap<>();
+    private final Set<IdleTasks.Task> restarted = new HashSet<>();
     private final List<String> instances;
     private final Path directory;
     private final String bootstrap;
@@ -49,6 +57,16 @@ final class StreamsHost implements AutoCloseable {
     void kill() {
         if (program != null) {
             program.close();
+        }
+    }
+
+    /** Does what the manual advises for {@link IdleTasks}, once for each such task. */
+    void restartIdleInstances() throws IOException {
+        for (IdleTasks.Task task : IdleTasks.in(output())) {
+            long seenNanos = idleSinceNanos.computeIfAbsent(task, first -> System.nanoTime());
+            if (System.nanoTime() - seenNanos > IDLE.toNanos() && restarted.add(task)) {
+                Objects.requireNonNull(program).send(task.instance() + "\n");
+            }
         }
     }
 

@@ -20,6 +20,8 @@ import io.tidemark.integration.Polling;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.OffsetGaps;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -241,6 +243,7 @@ class StreamsStateTest {
                     .untilAsserted(() -> {
                         Map<String, String> wrong = new TreeMap<>();
                         for (StreamsHost host : active) {
+                            host.restartIdleInstances();
                             wrong.putAll(host.stores());
                         }
                         wrong.values().removeIf(counts.toString()::equals);
@@ -276,10 +279,13 @@ class StreamsStateTest {
         return counts;
     }
 
+    /** The records of the input that a group has passed. */
     private static long committed(LinkSite site, String group) {
+        TopicStatus status = site.topic(INPUT).getStatus();
         return site.groups.describeGroup(group).getOffsetsList().stream()
                 .filter(offset -> offset.getTopic().equals(INPUT))
-                .mapToLong(offset -> offset.getOffset())
+                .mapToLong(offset ->
+                        offset.getOffset() - OffsetGaps.count(status, offset.getPartition(), 0, offset.getOffset()))
                 .sum();
     }
 
