@@ -78,7 +78,8 @@ class DefaultGapsTest {
     void aFailbackNamesThePartitionsAndGroupsOfASourceThatOverranTheGap() {
         east.run(0, "topic create burst --partitions 1");
         east.run(0, "group reset burst --topic burst --to 0 --yes");
-        mirror("burst", 0);
+        mirror(east, "burst", 0);
+        Site.eventually(() -> assertThat(west.run(0, "group describe burst")).containsPattern("burst-0 +0 "));
         west.run(0, "mirror failover burst --yes --no-fence");
         try (Producer producer = Producer.create(east.cluster.clientConfig())) {
             var empty =
@@ -93,24 +94,15 @@ class DefaultGapsTest {
                 .contains("offset gap of burst-0,", "reset the groups burst ");
     }
 
+    /** Has its own source: after one transaction, every new link of a source must store a consistency point before a failover. */
     @Test
     void aRevertTakesCopiedMarkersAndAGapForNoCompaction() {
-        east.run(0, "topic create prices --partitions 1 --config cleanup.policy=compact");
-        try (TransactionalProducer producer =
-                TransactionalProducer.create(east.cluster.clientConfig().with("transactional.id", "t"))) {
-            for (String key : List.of("a", "b", "aborted")) {
-                producer.begin();
-                producer.send(Site.record("prices", 0, key + "0")).join();
-                if (key.equals("aborted")) {
-                    producer.abort();
-                } else {
-                    producer.commit();
-                }
-            }
+        try (Site source = new Site(null)) {
+            writeTransactions(source);
+            source.write("prices", "last", 1);
+            mirror(source, "prices", 3);
+            west.run(0, "mirror failover prices --yes --no-fence");
         }
-        east.write("prices", "last", 1);
-        mirror("prices", 3);
-        west.run(0, "mirror failover prices --yes --no-fence");
         west.write("prices", "good", 1);
         try (Producer bad = Producer.create(west.cluster.clientConfig().with("enable.idempotence", "false"))) {
             Stream.of("a0", "new")
@@ -121,11 +113,27 @@ class DefaultGapsTest {
                 .contains("Reverted 2 keys.");
     }
 
+    private static void writeTransactions(Site source) {
+        source.run(0, "topic create prices --partitions 1 --config cleanup.policy=compact");
+        try (TransactionalProducer producer =
+                TransactionalProducer.create(source.cluster.clientConfig().with("transactional.id", "t"))) {
+            for (String key : List.of("a", "b", "aborted")) {
+                producer.begin();
+                producer.send(Site.record("prices", 0, key + "0")).join();
+                if (key.equals("aborted")) {
+                    producer.abort();
+                } else {
+                    producer.commit();
+                }
+            }
+        }
+    }
+
     private static void mirrorTen(String name) {
         east.run(0, "topic create " + name + " --partitions 1");
         east.write(name, "old", 10);
         east.run(0, "group reset " + name + " --topic " + name + " --to latest --yes");
-        mirror(name, 10);
+        mirror(east, name, 10);
         Site.eventually(() -> assertThat(west.run(0, "group describe " + name)).containsPattern(name + "-0 +10 "));
         west.run(0, "mirror pause " + name);
         Site.eventually(
@@ -134,11 +142,11 @@ class DefaultGapsTest {
                         .doesNotContain("copying"));
     }
 
-    private static void mirror(String name, int records) {
+    private static void mirror(Site source, String name, int records) {
         west.run(
                 0,
                 "mirror create " + name + " --topic " + name + " --group " + name + " --sync-interval 50ms --source "
-                        + east.cluster.bootstrapServers());
+                        + source.cluster.bootstrapServers());
         Site.eventually(() -> assertThat(west.read(name)).hasSize(records));
     }
 }
