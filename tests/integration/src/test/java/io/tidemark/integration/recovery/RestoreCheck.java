@@ -195,10 +195,20 @@ final class RestoreCheck {
                         log -> isStateAtTheTime(reading, log, required, world.causes.isCompacted(listing))))
                 .as(what)
                 .isTrue();
-        assertThat(reading.committed())
-                .as("%s; its group", what)
-                .isLessThanOrEqualTo(Math.min(reading.end(), family.highestCommit(partition)));
+        if (!isStartedAtOldest(reading)) {
+            assertThat(reading.committed())
+                    .as("%s; its group", what)
+                    .isLessThanOrEqualTo(Math.min(reading.end(), family.highestCommit(partition)));
+        }
         checkOwnCommit(held, partition, reading, what);
+    }
+
+    /** A group that had not committed yet gets the log's start, which retention may have moved beyond all its later commits. */
+    private boolean isStartedAtOldest(Reading reading) {
+        return reading.committed() == reading.start()
+                && plan.findings().stream()
+                        .filter(WarningCode.GROUP_STARTS_AT_BEGINNING::isCodeOf)
+                        .anyMatch(finding -> finding.getSubjectsList().contains(world.group));
     }
 
     /** The model sees that a failback has truncated a tail only at its next moment. */

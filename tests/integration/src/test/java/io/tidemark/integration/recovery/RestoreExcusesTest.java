@@ -158,6 +158,23 @@ class RestoreExcusesTest extends InventedWorld {
     }
 
     @Test
+    void aGroupMayPassItsCommitsOnlyUpToTheLogsStartAndOnlyIfThePlanSaysSo() {
+        Reading whole = serving(logs.get(0), 0, 0, 1, 2);
+        logs.get(1).get(0).allowRemoval(0);
+        Reading trimmed = serving(logs.get(1), 1, 1, 2);
+        Reading atStart = new Reading(1, 3, trimmed.records(), 1);
+        Reading skipping = new Reading(1, 3, trimmed.records(), 2);
+        List<PlanWarning> started = List.of(WarningCode.GROUP_STARTS_AT_BEGINNING.of(world.group, ""));
+        List<PlanWarning> another = List.of(WarningCode.GROUP_STARTS_AT_BEGINNING.of("another", ""));
+
+        checkTopic(east, original, started, whole, atStart);
+
+        assertReported(() -> checkTopic(east, original, started, whole, skipping));
+        assertReported(() -> checkTopic(east, original, another, whole, atStart));
+        assertReported(() -> checkTopic(east, original, List.of(), whole, atStart));
+    }
+
+    @Test
     void aBackupMayStallOnlyOnACopy() {
         assertThat(BackupSteps.explainsStall(world, Side.WEST, List.of("h1-a-0")))
                 .isTrue();
