@@ -36,6 +36,8 @@ final class Switches {
                 .toList();
         return after.getLink().getSpec().getRedirectClients() && obstacles.isEmpty()
                 ? redirected
+                        + "\nRestart those that use neither Kafka's Java client, librdkafka, franz-go nor Tidemark's client."
+                        + " They can wait without an error, as kafka-python does."
                 : "Restart producers and consumers with this cluster's addresses." + String.join("", obstacles);
     }
 

@@ -107,6 +107,20 @@ class MirrorCommandsTest {
     }
 
     @Test
+    @Tag("ci")
+    void aSwitchThatRedirectsNamesTheLibrariesThatFollow() {
+        try (EmbeddedCluster from = EmbeddedCluster.of(1, Map.of());
+                EmbeddedCluster to = EmbeddedCluster.of(1, Map.of())) {
+            run(from, 0, "topic create moved --partitions 1");
+            run(to, 0, "mirror create dr --redirect-clients --sync-interval 50ms --source " + from.bootstrapServers());
+            awaitOutput(to, "mirror describe dr", "moved-0 +copying +0 +0 +0 +\\d");
+
+            assertThat(run(to, 0, "mirror switchover dr --no-reverse --yes"))
+                    .contains("sends running producers", "Restart those that use neither Kafka's Java client");
+        }
+    }
+
+    @Test
     @Tag("full")
     void aLinkCanBeAlteredResyncedAndDeleted() {
         link("logs", "logs");
