@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a caller that {@link RequestContext#followsRedirects} from reading or changing the old source's copy of a moved topic. */
-final class MovedTopics {
+public final class MovedTopics {
     private MovedTopics() {}
 
     /** Null unless one of the topics has moved, or there is none and the whole cluster has. */
@@ -30,7 +30,7 @@ final class MovedTopics {
     }
 
     /** For a consumer's lookup, which it repeats once it has followed. Null if it has nowhere to go. */
-    static @Nullable Refusal ofLookup(RequestContext context, ClusterImage image, String topic) {
+    public static @Nullable Refusal ofLookup(RequestContext context, ClusterImage image, String topic) {
         MirrorRedirect redirect = context.followsRedirects() ? SiteMoves.destination(image, topic) : null;
         return redirect == null
                         || SiteMoves.brokers(redirect, context.network()).isEmpty()

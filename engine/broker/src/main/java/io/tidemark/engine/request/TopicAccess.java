@@ -146,11 +146,6 @@ public final class TopicAccess {
         return MovedTopics.refusal(context, image, topics);
     }
 
-    /** As {@link #checkMoved}, for a consumer, which repeats its request once it has followed. Null if it has nowhere to go. */
-    public static @Nullable Refusal checkMovedRead(RequestContext context, ClusterImage image, String topic) {
-        return MovedTopics.ofLookup(context, image, topic);
-    }
-
     /** As {@link #checkMoved}, but throws {@link RejectedRequestException}. */
     public static void requireUnmoved(RequestContext context, ClusterImage image, Stream<String> topics) {
         Refusal moved = checkMoved(context, image, topics);

@@ -147,6 +147,15 @@ class QueueSimulationTest {
     }
 
     @Test
+    @Tag("ci")
+    void aLeaderThatLearnsOfItsElectionDuringALongPollServesIt() {
+        Simulation.Outcome outcome = QueueSimulation.run(1850414105, false, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey(LoneWorkerRun.FINISHED);
+    }
+
+    @Test
     @Tag("full")
     void aBatchThatOvertakesItsProducersFirstOneIsWrittenByItsRetry() {
         Simulation.Outcome outcome = QueueSimulation.run(1060429141, false, false);

@@ -11,6 +11,7 @@ import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
 import io.tidemark.engine.group.share.SharePartition;
 import io.tidemark.engine.memory.TopicTraffic;
 import io.tidemark.engine.request.ByteRateQuota;
+import io.tidemark.engine.request.MovedTopics;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
@@ -291,19 +292,19 @@ final class ShareFetchCall {
         for (Iterator<Part> candidates = readable.iterator(); candidates.hasNext(); ) {
             Part part = candidates.next();
             // Progress on the old source of a switch would keep the reversed link from copying the group's state.
-            Refusal moved = TopicAccess.checkMovedRead(context, parts.image(), part.result.getTopic());
-            if (moved != null) {
-                fail(part, moved);
-                candidates.remove();
-                continue;
-            }
-            HostedShares.Opened opened = shares.open(part.id, Objects.requireNonNull(session).user);
+            Refusal moved = MovedTopics.ofLookup(context, parts.image(), part.result.getTopic());
+            HostedShares.Opened opened = moved == null
+                    ? shares.open(part.id, Objects.requireNonNull(session).user)
+                    : new HostedShares.Opened(null, moved);
             HostedShare share = opened.share();
             if (share == null) {
                 fail(part, Objects.requireNonNull(opened.refusal()));
-                candidates.remove();
+                if (!awaitsLeadership(part)) {
+                    candidates.remove();
+                }
                 continue;
             }
+            part.result.clearError().clearErrorMessage();
             awaited.add(share);
             share.awaitingRecords.add(this);
             long offset =
@@ -376,9 +377,14 @@ final class ShareFetchCall {
             }
         } else if (read != null ? nowMs >= readUntilMs : refusal != null && nowMs >= deadlineMs) {
             finish();
-        } else if (isThrottled || nowMs >= deadlineMs) {
+        } else if (isThrottled || nowMs >= deadlineMs || readable.stream().anyMatch(ShareFetchCall::awaitsLeadership)) {
             proceed();
         }
+    }
+
+    /** A client can learn of this broker's election before the broker does, and no event would then end its wait. */
+    private static boolean awaitsLeadership(Part part) {
+        return part.result.getError() == ERROR_CODE_NOT_LEADER_OR_FOLLOWER;
     }
 
     /** Responds with what the call has. */
