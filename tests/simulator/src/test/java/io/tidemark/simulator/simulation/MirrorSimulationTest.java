@@ -76,10 +76,7 @@ class MirrorSimulationTest {
     @Test
     @Tag("full")
     void aMirrorThatLacksTheStartOfItsSourceReportsAnOldRecoveryPoint() {
-        Simulation.Outcome outcome = MirrorSimulation.run(28, false, true);
-
-        assertThat(outcome.violation()).isNull();
-        assertThat(outcome.coverage()).containsKey("mirror SOURCE_STARTS_EARLIER");
+        RareCases.assertHandled("mirror SOURCE_STARTS_EARLIER", 244, seed -> MirrorSimulation.run(seed, false, true));
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.tidemark.simulator.simulation.faults.Fault;
 import io.tidemark.simulator.simulation.faults.FaultPlan;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,14 +126,13 @@ class QueueSimulationTest {
                 .flatMap(atMs -> Stream.of("QUORUM_DOWN 0", "ISOLATE 0", "ISOLATE 1")
                         .map(fault -> Fault.parse(atMs + " " + fault + " 0 4300")))
                 .toList());
-        Map<String, Long> coverage = Map.of();
-        for (long seed = 1; seed <= 200 && !coverage.containsKey(QueueJournal.ENDED_BY_WITHDRAWAL); seed++) {
-            Simulation.Outcome outcome = QueueSimulation.run(seed, config, plan, false, (stage, journal) -> {});
-            assertThat(outcome.violation()).as("seed %d", seed).isNull();
-            coverage = outcome.coverage();
-        }
 
-        assertThat(coverage).containsKeys(QueueJournal.ENDED_BY_WITHDRAWAL, "queue history judged");
+        Simulation.Outcome outcome = RareCases.assertHandled(
+                QueueJournal.ENDED_BY_WITHDRAWAL,
+                6,
+                seed -> QueueSimulation.run(seed, config, plan, false, (stage, journal) -> {}));
+
+        assertThat(outcome.coverage()).containsKey("queue history judged");
     }
 
     @Test

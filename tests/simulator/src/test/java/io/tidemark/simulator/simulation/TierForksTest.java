@@ -138,6 +138,8 @@ class TierForksTest {
         List<String> objects = kept.objects();
         copy.store.deny(Heartbeat.key("simulated")::equals);
         startCopy(false);
+        copy.await("the preferred replica leads", () -> copied.metadata().leader() == 0);
+        copied.awaitLeader();
 
         copied.deleteBefore(20);
         copy.pass(SWEEPS_MS);

@@ -43,10 +43,7 @@ class TierSimulationTest {
     @Tag("full")
     @Test
     void theRestOfARootThatWasTakenInPartStaysUntilTheNextUpload() {
-        Simulation.Outcome outcome = TierSimulation.run(54, false, true, false);
-
-        assertThat(outcome.violation()).isNull();
-        assertThat(outcome.coverage()).containsKey("tier root taken in part");
+        RareCases.assertHandled("tier root taken in part", 103, seed -> TierSimulation.run(seed, false, true, false));
     }
 
     @Tag("full")
