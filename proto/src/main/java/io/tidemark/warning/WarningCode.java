@@ -445,7 +445,7 @@ public enum WarningCode {
     NO_CONDITIONAL_WRITES(WARNING_SEVERITY_WARNING),
     /** The cluster was backed up to this location before. If that repository is not mounted, stop and mount it. */
     REPOSITORY_WAS_EMPTY(WARNING_SEVERITY_WARNING),
-    /** The repository has less of these topics than an earlier backup reported, so it may be an older copy. */
+    /** The repository has less of these topics than an earlier backup reported. Unless it was repaired, it may be an older copy. */
     REPOSITORY_OUTDATED(WARNING_SEVERITY_WARNING),
     /** A failback truncated the partition. Earlier times remain restorable. */
     COPIED_AGAIN_AFTER_FAILBACK(WARNING_SEVERITY_WARNING),

@@ -84,11 +84,11 @@ final class ClusterReport {
                     .flatMap(id -> catalog.topic(id).stream())
                     .map(TopicHistory::name)
                     .toList();
-            listener.onFinding(
-                    WarningCode.REPOSITORY_OUTDATED.of(
-                            names,
-                            "The repository " + location + " contains less of " + name
-                                    + " than an earlier backup reported, so it may be an older copy. Copying again what the cluster still has."));
+            listener.onFinding(WarningCode.REPOSITORY_OUTDATED.of(
+                    names,
+                    "The repository " + location + " contains less of " + name
+                            + " than an earlier backup reported. Unless 'tidemark backup repair' has run, it may be an"
+                            + " older copy. Copying again what the cluster still has."));
         }
         if (!behind.isEmpty()) {
             send(held);

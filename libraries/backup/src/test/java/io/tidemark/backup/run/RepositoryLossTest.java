@@ -137,7 +137,7 @@ class RepositoryLossTest {
 
         source.backUp(store, observed(progress -> {}));
 
-        assertThat(warnings).singleElement().asString().contains("orders", "older copy");
+        assertThat(warnings).singleElement().asString().contains("orders", "older copy", "backup repair");
         Stored.assertEquals(store, source);
     }
 
