@@ -250,6 +250,39 @@ class UnreadRecordsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "b,1,unclean,0", "b,1,unclean,3", "b,1,older data,0", "b,1,older data,3",
+        "c,0,unclean,0", "c,0,unclean,3", "c,0,older data,0", "c,0,older data,3"
+    })
+    void aNewPartitionThatLostAllItsRecordsBeforeItsFirstBackupIsNamed(
+            String topic, int number, String cause, int later) {
+        source.beginTerm(source.nowMs(), false);
+        backUp(".*");
+        source.advance(100);
+        source.define(topic, number + 1, Map.of());
+        ModelLog log = source.logs(topic).get(number);
+        long copiedMs = source.nowMs();
+        log.fill(10);
+        long lostMs = source.nowMs();
+        source.advance(100);
+        if (cause.equals("unclean")) {
+            log.truncate(0);
+        } else {
+            log.rollBack(0);
+            source.beginTerm(copiedMs, true);
+        }
+        source.advance(100);
+        log.fill(later);
+
+        BackupProgress run = backUp(".*");
+
+        assertThat(plan(".*", lostMs).omissions())
+                .anyMatch(text -> text.contains(topic + "-" + number) && text.contains(cause));
+        assertThat(plan(".*", firstMs).omissions()).isEmpty();
+        assertThat(plan(".*", run.lastRestorableMs()).omissions()).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource({"10,0", "15,1"})
     void aRestoredTopicLacksOnlyWhatLiesBeyondItsOrigin(int start, int gaps) {
         ModelLog copy = source.define("copy", 1, Map.of());

@@ -19,6 +19,7 @@ import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Chooses the topics and timelines of a point in time, and checks that the backup covers it. */
 final class SourceSelection {
@@ -124,8 +126,9 @@ final class SourceSelection {
         for (TopicHistory topic : unlisted.empty()) {
             TopicSettings settings = topic.versionAt(timeMs).settings();
             if (options.selects(settings.name()) && !sources.containsKey(settings.name()) && taken.add(topic.id())) {
-                sources.put(
-                        settings.name(), new Source(topic.id(), settings, catalog.timelinesAt(topic, timeMs), timeMs));
+                List<Timeline> timelines = catalog.timelinesAt(topic, timeMs);
+                reportPossibleLosses(topic, settings.name(), timelines, timeMs);
+                sources.put(settings.name(), new Source(topic.id(), settings, timelines, timeMs));
             }
         }
         unlisted.report(sources.keySet(), taken, findings);
@@ -156,7 +159,7 @@ final class SourceSelection {
                                     + coverage(topic, timeMs)),
                     "Choose another time, pass --skip-groups");
         }
-        reportPossibleLosses(TopicSettings.GROUP_OFFSETS, catalog.timelinesAt(topic, timeMs), timeMs);
+        reportPossibleLosses(topic, TopicSettings.GROUP_OFFSETS, catalog.timelinesAt(topic, timeMs), timeMs);
         return Optional.of(
                 new Source(topic.id(), topic.versionAt(timeMs).settings(), catalog.timelinesAt(topic, timeMs), timeMs));
     }
@@ -188,18 +191,23 @@ final class SourceSelection {
                     "Choose another time");
         }
         List<Timeline> timelines = catalog.timelinesAt(topic, untilMs);
-        reportPossibleLosses(settings.name(), timelines, timeMs);
+        reportPossibleLosses(topic, settings.name(), timelines, timeMs);
         return new Source(topic.id(), settings, timelines, untilMs);
     }
 
-    private void reportPossibleLosses(String name, List<Timeline> timelines, long timeMs) {
-        Map<PossibleLoss.Cause, List<String>> partitions = new EnumMap<>(PossibleLoss.Cause.class);
+    /** A partition that is not restored may only seem to have been added later, because it lost its first records. */
+    private void reportPossibleLosses(TopicHistory topic, String name, List<Timeline> restored, long timeMs) {
+        List<Timeline> timelines = Stream.concat(
+                        restored.stream(),
+                        catalog.timelines(topic).stream().filter(timeline -> timeline.partition() >= restored.size()))
+                .toList();
+        Map<PossibleLoss.Cause, Set<String>> partitions = new EnumMap<>(PossibleLoss.Cause.class);
         for (Timeline timeline : timelines) {
             PossibleLoss.of(timeline).stream()
                     .filter(loss -> loss.times().contains(timeMs))
                     .findFirst()
                     .ifPresent(loss -> partitions
-                            .computeIfAbsent(loss.cause(), unused -> new ArrayList<>())
+                            .computeIfAbsent(loss.cause(), unused -> new LinkedHashSet<>())
                             .add(name + "-" + timeline.partition()));
         }
         partitions.forEach(
