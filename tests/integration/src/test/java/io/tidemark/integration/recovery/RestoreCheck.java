@@ -151,8 +151,9 @@ final class RestoreCheck {
             Reading reading =
                     number < partitions.size() ? partitions.get(number) : new Reading(0, 0, new TreeMap<>(), -1);
             // The partition must still have all that survived the rollback.
-            RestoreCheck check =
-                    isNamedAsRolledBack(name + "-" + number) ? new RestoreCheck(world, archive, plan, false) : exact;
+            boolean isNamed = isNamedAsRolledBack(name + "-" + number)
+                    || (wasAddedInLostHistory(id, number) && isNamedAsRolledBack(name + "-0"));
+            RestoreCheck check = isNamed ? new RestoreCheck(world, archive, plan, false) : exact;
             check.checkLog(listing, number, reading);
         }
         world.tally.add("restored topic checked");
@@ -162,6 +163,13 @@ final class RestoreCheck {
     private boolean isInDoubt(UUID id, String name) {
         Topic surviving = before.topics().get(id);
         return (surviving != null && surviving.listing().isMirror()) || isNamed(WarningCode.CLUSTER_NOT_RUNNING, name);
+    }
+
+    /** No backup can name a partition that a rollback has taken as a whole. */
+    private boolean wasAddedInLostHistory(UUID id, int partition) {
+        Topic surviving =
+                world.model(archive.side).surviving(plan.timeMs()).topics().get(id);
+        return surviving != null && partition >= surviving.logs().size();
     }
 
     private boolean isNamedAsRolledBack(String partition) {

@@ -100,6 +100,27 @@ class RestoreExcusesTest extends InventedWorld {
     }
 
     @Test
+    void theWarningAboutAnotherPartitionExcusesOnlyOneThatTheRollbackTookAsAWhole() {
+        Listing grown = new Listing(new UUID(5, 5), "h1-b", 2);
+        Listing wide = new Listing(new UUID(6, 6), "h1-c", 2);
+        world.model(Side.EAST).put(new Topic(new Listing(grown.id(), grown.name(), 1), List.of(Log.EMPTY)));
+        put(Side.EAST, wide, List.of(), List.of());
+        nextMillisecond();
+        world.model(Side.EAST).snapshot();
+        put(Side.EAST, grown, List.of(), logs.get(1));
+        put(Side.EAST, wide, List.of(), logs.get(1));
+        long pointMs = nextMoment();
+        nextMillisecond();
+        world.rollBack(Side.EAST);
+        Reading empty = serving(List.of(), 0);
+
+        checkFirstPartition(pointMs, grown, empty, WarningCode.LOST_IN_ROLLBACK.of("h1-b-0", ""));
+
+        assertReported(() -> checkFirstPartition(pointMs, grown, empty));
+        assertReported(() -> checkFirstPartition(pointMs, wide, empty, WarningCode.LOST_IN_ROLLBACK.of("h1-c-0", "")));
+    }
+
+    @Test
     void aTopicThatARollbackTookMayBeMissingOnlyIfThePlanNamesThatRollback() {
         nextMillisecond();
         world.model(Side.EAST).snapshot();
