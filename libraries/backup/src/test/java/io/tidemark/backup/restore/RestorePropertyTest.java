@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -58,7 +59,7 @@ class RestorePropertyTest {
             SourceModel.assertRestored(
                     target,
                     Objects.requireNonNull(states.get(timeMs)),
-                    states.tailMap(timeMs + 1).values(),
+                    readers(source, states, timeMs),
                     "seed " + seed + " at " + timeMs);
         }
     }
@@ -86,9 +87,15 @@ class RestorePropertyTest {
             if (restore.plan().problems().isEmpty() || timeMs.equals(states.lastKey())) {
                 restore.run();
                 SourceModel.assertRestored(
-                        target, views, states.tailMap(timeMs + 1).values(), "seed " + seed + " at " + timeMs);
+                        target, views, readers(source, states, timeMs), "seed " + seed + " at " + timeMs);
             }
         });
+    }
+
+    private static List<Map<String, View>> readers(
+            SourceModel source, SortedMap<Long, Map<String, View>> states, long timeMs) {
+        return Stream.concat(states.tailMap(timeMs + 1).values().stream(), source.formerReaders.stream())
+                .toList();
     }
 
     /** Makes random changes and backups, and returns the state after each change. */

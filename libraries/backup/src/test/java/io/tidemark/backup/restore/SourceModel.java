@@ -53,6 +53,9 @@ final class SourceModel implements BackupSource {
     /** Null unless the source records the lifetimes of its topics. */
     TopicLifetimes.@Nullable Builder lifetimes;
 
+    /** Every offset that a deleted topic ever had. A backup cannot tell an earlier removal from that of the topic's deletion. */
+    final List<Map<String, View>> formerReaders = new ArrayList<>();
+
     Predicate<String> hides = name -> false;
     private long clockMs = 1_800_000_000_000L;
 
@@ -115,6 +118,7 @@ final class SourceModel implements BackupSource {
         final Map<String, String> configs = new TreeMap<>();
         final Map<String, String> inherited = new TreeMap<>();
         final Map<String, Long> offsets = new TreeMap<>();
+        final Map<String, Long> everCommitted = new TreeMap<>();
         String name = "";
         int failingReads;
         boolean isMirror;
@@ -153,6 +157,7 @@ final class SourceModel implements BackupSource {
         /** -1 deletes the committed offset. A lower one is stored, as a Kafka client can, but is no position. */
         long commit(String group, int partition, long offset) {
             offsets.compute(group + "/" + partition, (key, old) -> offset < 0 ? null : offset);
+            everCommitted.putAll(offsets);
             GroupRecordKey key = GroupRecordKey.newBuilder()
                     .setOffset(GroupOffsetKey.newBuilder()
                             .setGroupId(group)
@@ -190,6 +195,7 @@ final class SourceModel implements BackupSource {
 
         void delete() {
             topics.remove(id);
+            formerReaders.add(Map.of(name, new View(Map.of(), List.of(), everCommitted)));
             if (lifetimes != null) {
                 lifetimes.getTopicsBuilderList().stream()
                         .filter(each ->
