@@ -254,7 +254,7 @@ public final class PartitionCapture {
     /** Takes the topic as a listing describes it. */
     void onDescribed(TopicDescription described, FirstOffsets firstOffsets, long seenMs) {
         int number = timeline.partition();
-        boolean isFirstRead = isFirstRead();
+        boolean isFirstRead = UnreadTimes.awaitsFirstRead(timeline);
         if (isFirstRead) {
             expectedStartOffset = firstOffsets.of(topic, number, described.getStatus());
         }
@@ -298,15 +298,8 @@ public final class PartitionCapture {
         pending.onPossibleLoss(cause, topic.name().equals(TopicSettings.GROUP_OFFSETS) ? topic.name() : name());
     }
 
-    private boolean isFirstRead() {
-        return TimelineDraft.isUnread(timeline) && timeline.fromMs() == 0;
-    }
-
-    /** Until its first read, an added partition is dated by the last listing that lacked it. */
     private long unreadFromMs() {
-        long fromMs =
-                isFirstRead() ? timeline.firstArrivalMs() : Math.max(timeline.completeUntilMs() + 1, timeline.fromMs());
-        return Math.max(fromMs, topic.notBeforeMs());
+        return Math.max(UnreadTimes.firstMs(timeline), topic.notBeforeMs());
     }
 
     /** A record that arrived after the lost ones shows that the cluster already had the new history. */

@@ -27,6 +27,18 @@ final class UnreadTimes {
         elected = new DoubtfulTimes(unread.elected());
     }
 
+    /** Whether no backup has read the timeline's partition yet. */
+    static boolean awaitsFirstRead(Timeline timeline) {
+        return TimelineDraft.isUnread(timeline) && timeline.fromMs() == 0;
+    }
+
+    /** The first unread time. Until its first read, an added partition is dated by the last listing that lacked it. */
+    static long firstMs(Timeline timeline) {
+        return awaitsFirstRead(timeline)
+                ? timeline.firstArrivalMs()
+                : Math.max(timeline.completeUntilMs() + 1, timeline.fromMs());
+    }
+
     /** A broker that started at {@code startedMs} has served the times from {@code firstMs} on. */
     void onRead(long firstMs, long startedMs) {
         if (firstMs < startedMs) {
