@@ -78,8 +78,13 @@ final class ReplicatedSite implements AutoCloseable {
                 List<Integer> numbers = new ArrayList<>();
                 consumer.seek(partition, position);
                 NotYet.await(() -> {
-                    consumer.poll(Duration.ofMillis(20))
-                            .forEach(record -> numbers.add(Integer.valueOf(record.value())));
+                    // A large gap takes many polls, which need no pause while they advance.
+                    long last;
+                    do {
+                        last = consumer.position(partition);
+                        consumer.poll(Duration.ofMillis(20))
+                                .forEach(record -> numbers.add(Integer.valueOf(record.value())));
+                    } while (last < consumer.position(partition) && consumer.position(partition) < end);
                     NotYet.unless(consumer.position(partition) == end, "the reader from " + position + " is stuck");
                 });
                 return numbers;
