@@ -225,6 +225,11 @@ final class MirrorCheck {
 
     private void checkKept(Link link, Topic old, int partition, int offset) {
         Entry entry = old.log(partition).entries().get(offset);
+        Topic same = world.model(link.source()).topics.get(old.id());
+        if (same != null && same.log(partition).has(offset, entry) && isReportedAsRecreated(link, same)) {
+            world.tally.add("copy of a recreated topic kept");
+            return;
+        }
         List<String> keepers = world.model(link.source()).topics.values().stream()
                 .filter(topic ->
                         topic.listing().isDiverged() && topic.log(partition).has(offset, entry))
@@ -240,6 +245,13 @@ final class MirrorCheck {
                         && tail.getForkOffset() <= offset
                         && offset < tail.getEndOffset());
         world.tally.add("unmirrored record kept");
+    }
+
+    /** A switchover can have reversed a topic before a failover replaced it. That copy stops when its new source is recreated. */
+    private static boolean isReportedAsRecreated(Link link, Topic copy) {
+        return copy.listing().isMirror()
+                && link.row().getReversalProblemsList().stream()
+                        .anyMatch(problem -> problem.startsWith(copy.name() + ": the source topic was recreated"));
     }
 
     private List<Topic> selectedOriginals(Link link) {

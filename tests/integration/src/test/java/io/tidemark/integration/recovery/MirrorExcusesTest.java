@@ -177,6 +177,14 @@ class MirrorExcusesTest extends InventedWorld {
     }
 
     @Test
+    void theCopyOfARecreatedTopicNeedsNoTailOnlyIfItIsReportedAndWhole() {
+        failBackToRecreated(NAME, logs.get(0));
+
+        assertReported(() -> failBackToRecreated("h1-b", logs.get(0)));
+        assertReported(() -> failBackToRecreated(NAME, logs.get(0).subList(0, 2)));
+    }
+
+    @Test
     void aFilterIsReportedOnlyIfItMatchesNothing() {
         describe(mirror -> mirror.getReportBuilder().addOmissionsBuilder().setSubject("Topic filters"));
         assertReported(() -> check.requireCaughtUp(link));
@@ -225,6 +233,21 @@ class MirrorExcusesTest extends InventedWorld {
                 new Listing(original.id(), NAME + ".diverged.1", 2, TopicState.TOPIC_STATE_READ_ONLY, true, null, 0),
                 first,
                 second);
+        check.checkReversal(link);
+    }
+
+    private void failBackToRecreated(String reported, List<Entry> kept) {
+        put(Side.WEST, copyOf(TopicState.TOPIC_STATE_WRITABLE), List.of(), List.of());
+        put(Side.EAST, original, logs.get(0), logs.get(1));
+        put(
+                Side.EAST,
+                new Listing(original.id(), NAME, 2, TopicState.TOPIC_STATE_MIRROR, false, mirror.id(), 0),
+                kept,
+                logs.get(1));
+        describe(description -> description
+                .getLinkBuilder()
+                .clearReversalProblems()
+                .addReversalProblems(reported + ": the source topic was recreated or restored"));
         check.checkReversal(link);
     }
 
