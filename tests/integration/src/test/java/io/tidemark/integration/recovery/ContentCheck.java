@@ -114,10 +114,11 @@ final class ContentCheck {
             assertThat(reading.committed()).as("%s; its group", subject).isEqualTo(known.committed());
         }
         if (before != null && (before.listing().isWritable() || before.listing().isDiverged()) && !topic.isMirror()) {
-            assertThat(reading.mismatch(known.entries(), System.currentTimeMillis(), compacted))
+            List<Entry> written = family.resolve(partition, known.entries(), reading.end());
+            assertThat(reading.mismatch(written, System.currentTimeMillis(), compacted))
                     .as(subject)
                     .isEmpty();
-            return new Log(known.entries(), reading.committed(), sameCommit, mayBeCopy);
+            return new Log(written, reading.committed(), sameCommit, mayBeCopy);
         }
         Topic origin = world.model(side.other()).topics.get(topic.origin());
         // If the records that tell two logs apart were all removed, the first that fits is as good as any.

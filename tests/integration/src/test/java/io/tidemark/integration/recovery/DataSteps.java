@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -160,19 +161,28 @@ final class DataSteps {
         }
         probe(side.other(), topic.name(), records);
         long sentMs = System.currentTimeMillis();
-        long offset = NotYet.get(() -> world.wire(side).write(topic.name(), partition, records));
-        long acknowledgedMs = System.currentTimeMillis();
+        AtomicInteger attempts = new AtomicInteger();
+        long offset = NotYet.get(() -> {
+            attempts.incrementAndGet();
+            return world.wire(side).write(topic.name(), partition, records);
+        });
+        long acknowledgedMs = offset < 0 ? Long.MAX_VALUE : System.currentTimeMillis();
+        Log log = topic.log(partition);
+        List<Entry> entries = Stream.concat(
+                        log.entries().stream(), records.stream().map(each -> new Entry(each, sentMs, acknowledgedMs)))
+                .toList();
         if (offset < 0) {
             assertThat(world.isSwitching(topic.name()))
                     .as("%s refused a write, and no switch is in progress", topic)
                     .isTrue();
-            return "refused";
+            if (attempts.get() == 1) {
+                return "refused";
+            }
+            // A fence ends the wait of an appended batch with a retriable error, and refuses only the retry.
+            world.family(topic.listing()).addInDoubt(partition, entries);
+            return "in doubt";
         }
-        Log log = topic.log(partition);
         assertThat(offset).as("offset of a write to %s", topic).isEqualTo(log.end());
-        List<Entry> entries = Stream.concat(
-                        log.entries().stream(), records.stream().map(each -> new Entry(each, sentMs, acknowledgedMs)))
-                .toList();
         world.family(topic.listing()).add(partition, entries);
         world.model(side)
                 .put(topic.with(partition, new Log(entries, log.committed(), log.ownCommit(), log.mayBeCopy())));

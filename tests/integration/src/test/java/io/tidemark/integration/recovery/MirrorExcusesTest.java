@@ -185,6 +185,21 @@ class MirrorExcusesTest extends InventedWorld {
     }
 
     @Test
+    void aWrittenTopicMayGrowOnlyByTheWholeWriteThatIsInDoubt() {
+        List<Entry> longer =
+                Stream.concat(logs.get(0).stream(), entries("new", 2).stream()).toList();
+        Reading grown = serving(longer, 0, 0, 1, 2, 3, 4);
+        assertReported(() -> readOriginal(grown));
+        world.family(original).addInDoubt(0, longer);
+
+        assertReported(() -> readOriginal(serving(longer, 0, 0, 1, 2, 3)));
+        assertReported(() -> readOriginal(serving(longer, 0, 0, 1, 2, 4, 3)));
+        readOriginal(serving(longer, 0, 0, 1, 2));
+        readOriginal(grown);
+        assertReported(() -> readOriginal(serving(longer, 0, 0, 1, 2)));
+    }
+
+    @Test
     void aFilterIsReportedOnlyIfItMatchesNothing() {
         describe(mirror -> mirror.getReportBuilder().addOmissionsBuilder().setSubject("Topic filters"));
         assertReported(() -> check.requireCaughtUp(link));
@@ -255,6 +270,14 @@ class MirrorExcusesTest extends InventedWorld {
     private List<Entry> replacedFromOne(int partition) {
         return Stream.concat(logs.get(partition).stream().limit(1), entries("new", 2).stream())
                 .toList();
+    }
+
+    private void readOriginal(Reading first) {
+        new ContentCheck(world)
+                .adopt(
+                        Side.EAST,
+                        List.of(original),
+                        Map.of(original.id(), List.of(first, serving(logs.get(1), 0, 0, 1, 2))));
     }
 
     private void read(Reading first, Reading second) {
