@@ -94,7 +94,7 @@ final class Story implements AutoCloseable {
                 ? dice.any(List.of("range", "sticky"), List.of("sticky"))
                 : member.protocols;
         member.sessionTimeoutMs = dice.anyOf(timeouts.sessionsMs());
-        member.rebalanceTimeoutMs = dice.anyOf(timeouts.rebalancesMs());
+        member.rebalanceTimeoutMs = timeouts.anyRebalanceMs(dice, member.isClassic);
         all.add(member);
         // A request on a connection that the broker has not accepted yet could be overtaken.
         client.ask(member.connection, new HeartbeatRequestData().setGroupId(group));

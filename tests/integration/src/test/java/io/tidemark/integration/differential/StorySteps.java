@@ -18,6 +18,12 @@ final class StorySteps {
     /** The requests of a beat must be done by then, or a timer that they started could meet a later beat. */
     private static final int TOLERANCE_MS = BEAT_MS / 10;
 
+    /**
+     * The timeouts of KIP-848 members end so much later than those of classic ones. The last such member's removal restarts the
+     * timers of the others, so two timers within one tick could have either result.
+     */
+    private static final int CONSUMER_LATER_MS = beats(0.24);
+
     private static final int BEATS = 9;
     private static final int ACTIONS = 40;
 
@@ -28,7 +34,7 @@ final class StorySteps {
             "group.min.session.timeout.ms",
             "1000",
             "group.consumer.session.timeout.ms",
-            String.valueOf(beats(3.18)),
+            String.valueOf(beats(3.11) + CONSUMER_LATER_MS),
             "group.consumer.heartbeat.interval.ms",
             "1000");
 
@@ -42,7 +48,11 @@ final class StorySteps {
     private int stories;
 
     /** What the members choose from. */
-    record Timeouts(boolean isShort, List<Integer> sessionsMs, List<Integer> rebalancesMs) {}
+    record Timeouts(boolean isShort, List<Integer> sessionsMs, List<Integer> rebalancesMs) {
+        int anyRebalanceMs(Dice dice, boolean isClassic) {
+            return dice.anyOf(rebalancesMs) + (isShort && !isClassic ? CONSUMER_LATER_MS : 0);
+        }
+    }
 
     StorySteps(Client client, TopicSteps topics) {
         this.client = client;
