@@ -23,7 +23,7 @@ import org.rocksdb.Options;
 /**
  * Runs Streams instances that count the keys 0 to 29 of "events" in RocksDB, until standard input ends. Arguments: the bootstrap
  * servers, then each instance as APPLICATION/NUMBER. The words "transactional" and "standby" in an application's name enable those
- * features. A line of input restarts the instance that it names. StreamsHost reads the output.
+ * features. A line of input restarts the instance that it names, without its state. StreamsHost reads the output.
  */
 public class Counters {
     public static void main(String[] arguments) throws Exception {
@@ -35,6 +35,7 @@ public class Counters {
         reporter.start();
         new BufferedReader(new InputStreamReader(System.in)).lines().forEach(name -> {
             instances.get(name).close();
+            instances.get(name).cleanUp();
             instances.put(name, start(arguments[0], name));
         });
         reporter.interrupt();
