@@ -293,10 +293,15 @@ class StreamsStateTest {
         return hosts.stream().flatMap(host -> host.applications.stream()).toList();
     }
 
+    /** An instance with an idle task has had its state deleted, so it rebuilds the other partitions too. */
     private static void assertRebuiltOnly(StreamsHost host, Integer... partitions) throws IOException {
+        List<String> wiped = IdleTasks.in(host.output()).stream()
+                .map(IdleTasks.Task::instance)
+                .toList();
         assertThat(host.rebuilt())
                 .as("rebuilt partitions; the output:%n%s", host.output())
                 .hasSize(host.instanceCount())
-                .allSatisfy((instance, rebuilt) -> assertThat(rebuilt).isEqualTo(Set.of(partitions)));
+                .allSatisfy((instance, rebuilt) ->
+                        assertThat(rebuilt).isEqualTo(wiped.contains(instance) ? Set.of(0, 1, 2) : Set.of(partitions)));
     }
 }
