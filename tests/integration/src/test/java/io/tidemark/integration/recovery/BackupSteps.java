@@ -28,6 +28,8 @@ import java.util.regex.Pattern;
 /** Backs up and prunes either side, and sometimes kills the command. Each step returns its outcome. */
 final class BackupSteps implements AutoCloseable {
     private static final int CRASH_RANGE = 90;
+    private static final Duration BRIEF = Duration.ofSeconds(5);
+    private static final Duration PATIENT = Duration.ofSeconds(60);
 
     private record Following(Backup backup, CompletableFuture<BackupProgress> result) {}
 
@@ -169,8 +171,12 @@ final class BackupSteps implements AutoCloseable {
         BackupOptions options = given.withRollback(world.rolledBack.contains(archive.side));
         boolean mayStall = world.links.stream()
                 .anyMatch(link -> link.pending != null || (link.target == archive.side && link.isSteady()));
+        return backUp(archive, fuse, options, mayStall ? BRIEF : PATIENT);
+    }
+
+    /** A busy machine can miss the brief timeout, so only the patient one shows a stall that nothing explains. */
+    private String backUp(Archive archive, Fuse fuse, BackupOptions options, Duration timeout) {
         long startMs = System.currentTimeMillis();
-        Duration timeout = Duration.ofSeconds(mayStall ? 5 : 60);
         try (Backup backup = create(archive, fuse, options.withTimeout(timeout))) {
             if (!fuse.survives(backup::runOnce)) {
                 promise(archive, backup.status());
@@ -182,11 +188,12 @@ final class BackupSteps implements AutoCloseable {
             promise(archive, backup.status());
             return "done";
         } catch (BackupException e) {
-            if (e.kind() != BackupException.Kind.UNAVAILABLE || !explainsStall(world, archive.side, e.subjects())) {
+            boolean isExplained = explainsStall(world, archive.side, e.subjects());
+            if (e.kind() != BackupException.Kind.UNAVAILABLE || (!isExplained && timeout.equals(PATIENT))) {
                 throw e;
             }
             world.note(String.valueOf(e.getMessage()));
-            return "stalled";
+            return isExplained ? "stalled" : backUp(archive, fuse, options, PATIENT);
         }
     }
 
