@@ -14,6 +14,7 @@ import io.tidemark.mirror.source.SourceServers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Opens a source on first use, and turns its exceptions into failed reads, so that a bad link affects only itself. */
@@ -23,11 +24,24 @@ final class GuardedSource implements BatchSource {
     private final LinkPlan.Source source;
     private final SourceCredentials credentials;
     private final Executor closer;
+    private final Function<SourceAddress, BatchSource> opener;
     private @Nullable SourceAddress address;
     private long nextCheckMs;
-    private @Nullable BatchSource opened;
+
+    /** Read by the threads that deliver responses, and changed before a connection is closed. */
+    private volatile @Nullable BatchSource opened;
 
     GuardedSource(LinkPlan.Source source, SourceCredentials credentials, Executor closer) {
+        this(source, credentials, closer, address -> SourceProvider.of(address)
+                .openBatches(address, source.clusterId()));
+    }
+
+    GuardedSource(
+            LinkPlan.Source source,
+            SourceCredentials credentials,
+            Executor closer,
+            Function<SourceAddress, BatchSource> opener) {
+        this.opener = opener;
         this.credentials = credentials;
         this.closer = closer;
         this.source = source;
@@ -35,13 +49,19 @@ final class GuardedSource implements BatchSource {
 
     @Override
     public int leaderOf(SourcePartition partition) {
-        return opened == null ? NO_LEADER : opened.leaderOf(partition);
+        BatchSource connection = opened;
+        return connection == null ? NO_LEADER : connection.leaderOf(partition);
     }
 
     @Override
     public void fetch(SourceFetch fetch, Consumer<List<SourceRead>> done) {
         try {
-            current().fetch(fetch, done);
+            BatchSource connection = current();
+            // Closing a connection fails its fetches, which says nothing about the source.
+            connection.fetch(
+                    fetch,
+                    reads -> done.accept(
+                            connection.equals(opened) ? reads : fetch.failed(SourceRead.Cause.RESOLVING, "")));
         } catch (RuntimeException | LinkageError failure) {
             done.accept(fetch.failed(
                     SourceRead.Cause.UNAVAILABLE,
@@ -57,7 +77,7 @@ final class GuardedSource implements BatchSource {
         SourceAddress resolved = SourceServers.resolve(credentials, source.address(), source.brokers());
         if (opened == null || !resolved.equals(address)) {
             BatchSource previous = opened;
-            opened = SourceProvider.of(resolved).openBatches(resolved, source.clusterId());
+            opened = opener.apply(resolved);
             address = resolved;
             if (previous != null) {
                 closer.execute(previous::close);
@@ -69,8 +89,10 @@ final class GuardedSource implements BatchSource {
 
     @Override
     public void close() {
-        if (opened != null) {
-            opened.close();
+        BatchSource connection = opened;
+        opened = null;
+        if (connection != null) {
+            connection.close();
         }
     }
 }

@@ -132,7 +132,7 @@ public sealed interface SourceRead {
 
     /** Why a read failed. */
     enum Cause {
-        /** The leader is being looked up. */
+        /** The leader is being looked up, or the mirror has replaced its connection. */
         RESOLVING,
         /** The source is unreachable or refuses the request. */
         UNAVAILABLE,

@@ -194,13 +194,7 @@ class FollowingClientsTest {
         applications.forEach(RunningApplication::takePausesMs);
         long startNanos = System.nanoTime();
         LOG.warn("Starting the {}", step);
-        // A copier reconnects when its source's brokers change, as when a busy one loses its lease.
-        Polling.await()
-                .atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(100))
-                .ignoreExceptionsMatching(refusal -> String.valueOf(refusal.getMessage())
-                        .matches(".*was not started: partition \\S+ is retrying: .*Channel shutdownNow invoked"))
-                .untilAsserted(() -> west.mirrors.switchover(LINK));
+        west.mirrors.switchover(LINK);
         LOG.warn(
                 "The {} took {} ms",
                 step,
