@@ -9,6 +9,7 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.Retraction;
+import io.tidemark.warning.Names;
 import io.tidemark.warning.WarningCode;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -79,14 +80,14 @@ final class ClusterReport {
                     "The cluster was backed up to " + location + " before, but the location was empty."
                             + " If the earlier repository is not mounted, stop this backup and mount it."));
         } else if (!behind.isEmpty()) {
-            String name = catalog.topic(behind.get(0)).map(TopicHistory::name).orElse("a topic");
             List<String> names = behind.stream()
                     .flatMap(id -> catalog.topic(id).stream())
                     .map(TopicHistory::name)
                     .toList();
             listener.onFinding(WarningCode.REPOSITORY_OUTDATED.of(
                     names,
-                    "The repository " + location + " contains less of " + name
+                    "The repository " + location + " contains less of "
+                            + (names.isEmpty() ? "a topic" : Names.brief(names))
                             + " than an earlier backup reported. Unless 'tidemark backup repair' has run, it may be an"
                             + " older copy. Copying again what the cluster still has."));
         }

@@ -132,12 +132,13 @@ class RepositoryLossTest {
 
     @Test
     void aRunOnAnOlderCopyWarnsAndCopiesTheRecordsAgain() {
+        source.define("idle", 1, Map.of());
         backUpThreeTimes();
         inflict(Loss.OLDER_COPY);
 
         source.backUp(store, observed(progress -> {}));
 
-        assertThat(warnings).singleElement().asString().contains("orders", "older copy", "backup repair");
+        assertThat(warnings).singleElement().asString().contains("idle, orders", "older copy", "backup repair");
         Stored.assertEquals(store, source);
     }
 
