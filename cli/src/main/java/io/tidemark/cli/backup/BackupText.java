@@ -33,7 +33,7 @@ public final class BackupText {
     }
 
     static String window(Window window) {
-        return time(window.firstMs()) + " to " + time(window.lastMs());
+        return (window.firstMs() == 0 ? "the beginning" : time(window.firstMs())) + " to " + time(window.lastMs());
     }
 
     static String offsets(long startOffset, long endOffset) {
