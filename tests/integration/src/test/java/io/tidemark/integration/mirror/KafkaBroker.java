@@ -4,10 +4,15 @@ package io.tidemark.integration.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.tidemark.integration.Polling;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -58,6 +63,23 @@ public final class KafkaBroker implements AutoCloseable {
                         .waitFor())
                 .isZero();
         process = java(config, "kafka.Kafka");
+        awaitListener();
+    }
+
+    /** A slow start must not use up a client's timeout, and the reason for a failed one is deleted with the directory. */
+    private void awaitListener() throws IOException {
+        try {
+            Polling.await()
+                    .atMost(Duration.ofMinutes(3))
+                    .pollInterval(Duration.ofMillis(100))
+                    .failFast("Kafka has exited", () -> !process.isAlive())
+                    .ignoreException(ConnectException.class)
+                    .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), ports.get(0)).close());
+        } catch (RuntimeException failure) {
+            close();
+            throw new IOException(
+                    "Kafka did not start: " + Files.readString(config.resolveSibling("output.log")), failure);
+        }
     }
 
     public String address() {
