@@ -215,7 +215,8 @@ class LostFilesTest {
             repair();
             return offer(Range.WHOLE_LOG).filter(Copy::isIntact).isPresent();
         });
-        assertThat(read(0)).isEqualTo("up to 10");
+        // The repaired batches are withheld until the shard has handled the end of the attempt.
+        await().pollInSameThread().untilAsserted(() -> assertThat(read(0)).isEqualTo("up to 10"));
     }
 
     private static void poll(Callable<Boolean> condition) {
