@@ -37,6 +37,11 @@ public final class TransferReads {
         };
     }
 
+    /** The high watermark, or the log end if the offset was out of range; -1 if the response has neither. */
+    public static long endOffset(FetchedPartition response) {
+        return response.hasLogEndOffset() ? response.getLogEndOffset() : response.getHighWatermark();
+    }
+
     /** A broker without transactions sends only the high watermark. */
     public static long lastStableOffset(FetchedPartition response) {
         return response.hasLastStableOffset() ? response.getLastStableOffset() : response.getHighWatermark();

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.tier;
 
+import static io.tidemark.cli.tier.ErasureSteps.YES;
+import static io.tidemark.cli.tier.ErasureSteps.bytes;
+import static io.tidemark.cli.tier.ErasureSteps.compactTo;
+import static io.tidemark.cli.tier.ErasureSteps.erase;
+import static io.tidemark.cli.tier.ErasureSteps.listed;
+import static io.tidemark.cli.tier.ErasureSteps.mirror;
+import static io.tidemark.cli.tier.ErasureSteps.standby;
+import static io.tidemark.cli.tier.ErasureSteps.statuses;
+import static io.tidemark.cli.tier.ErasureSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.CommandRun;
@@ -9,17 +18,13 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.testkit.EmbeddedCluster;
-import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.wire.ErasedCopies;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,64 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Copies that have matching records which the search of an erasure has not seen, and standbys that take over. */
 @Tag("ci")
 class UnseenRecordsTest {
-    private static final String YES = " --reason ticket --yes";
     private static final String WAIT = "topic erasures t --wait --timeout 40s";
     private static final String COMPACTED = "topic create t --partitions 1 --config cleanup.policy=compact";
     private static final MarkerSearch SECRET = new MarkerSearch("v-secret");
 
     @TempDir
     Path directory = Path.of("");
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static void write(Site site, String topic, String key, @Nullable String value, Header... headers) {
-        try (Producer producer = Producer.create(site.cluster.clientConfig())) {
-            producer.send(new ProducerRecord(
-                            topic,
-                            OptionalInt.of(0),
-                            OptionalLong.empty(),
-                            bytes(key),
-                            value == null ? null : bytes(value),
-                            List.of(headers)))
-                    .join();
-        }
-    }
-
-    private static List<BackupStatus> statuses(Site site) {
-        try (Admin admin = Admin.create(site.cluster.clientConfig())) {
-            return admin.describeBackups().getStatusesList();
-        }
-    }
-
-    /** It never compacts by itself. */
-    private static Site standby() {
-        return new Site(null, EmbeddedCluster.builder().nodes(1), Duration.ofHours(1));
-    }
-
-    private static void mirror(Site site, Site standby) {
-        standby.run(0, "mirror create dr --topic t --source " + site.cluster.bootstrapServers());
-        Site.eventually(() -> assertThat(standby.read("t")).isEqualTo(site.read("t")));
-        Site.eventually(() -> assertThat(statuses(site)).anyMatch(BackupStatus::hasMirror));
-    }
-
-    private static void compactTo(Site site, int records) {
-        site.run(0, "topic alter t --set segment.ms=200 --set min.cleanable.dirty.ratio=0.01 --yes");
-        Site.eventually(() -> assertThat(site.read("t")).hasSize(records));
-    }
-
-    /** Returns what {@code --repeat} takes. */
-    private static String erase(Site site, String selection) {
-        CommandRun run = site.run("topic erase t " + selection + YES);
-        assertThat(run.out()).as(run.err()).contains("as erasure");
-        return run.out().replaceFirst("(?s).*(?:as erasure|--repeat) (\\w+(\\.\\w+)?).*", "$1");
-    }
-
-    /** The id without its check value. */
-    private static String listed(String id) {
-        return id.replaceFirst("\\..*", "");
-    }
 
     private static void assertGone(Site site) {
         site.cluster.nodeIds().forEach(node -> assertThat(SECRET.filesUnder(site.cluster.dataDirectory(node)))
@@ -362,6 +315,36 @@ class UnseenRecordsTest {
 
             site.run(0, WAIT);
             assertThat(standby.run(0, "consume t")).contains("v-kept").doesNotContain("v-secret");
+        }
+    }
+
+    @Test
+    void aStandbyThatLagsBehindTheErasedRecordIsPendingAfterItHasCaughtUp() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            site.run(0, COMPACTED);
+            write(site, "t", "ann", "v-secret");
+            mirror(site, standby);
+            standby.run(0, "mirror pause dr");
+            standby.whileStopped(() -> {
+                site.write("t", "backlog", 300);
+                write(site, "t", "ann", "v-latest");
+                write(site, "t", "bob", "v-kept");
+            });
+            compactTo(site, 302);
+            String id = erase(site, "--key ann");
+            standby.run(0, "mirror alter dr --throttle 1000");
+            standby.run(0, "mirror resume dr");
+            Site.eventually(
+                    () -> assertThat(standby.run("topic erasures t").out()).contains(listed(id)));
+
+            standby.run(0, "mirror alter dr --throttle 0");
+            Site.eventually(() -> assertThat(standby.run("consume t").out()).contains("v-kept"));
+
+            CommandRun proof = site.run("topic erasures t --wait --timeout 6s");
+            assertThat(SECRET.filesUnder(standby.cluster.dataDirectory(1))).isNotEmpty();
+            assertThat(proof.out()).containsPattern("standby-\\S+ +pending");
+            assertThat(standby.run(3, "topic erasures t")).contains("mirror resync");
         }
     }
 

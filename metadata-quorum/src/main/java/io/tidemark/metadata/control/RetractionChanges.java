@@ -177,7 +177,7 @@ final class RetractionChanges {
         Retraction first = given.hasSearch()
                 ? given
                 : cluster.rows(Retractions.TABLE)
-                        .getOrDefault(topic.topicId() + "/" + given.getId().replaceFirst("-\\d+$", ""), given);
+                        .getOrDefault(topic.topicId() + "/" + RetractedSpans.firstIdOf(given), given);
         return first.getSearch().getPartitionsList().stream().anyMatch(SearchedPartition::getWasCleaned);
     }
 

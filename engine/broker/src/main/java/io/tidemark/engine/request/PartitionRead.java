@@ -80,6 +80,7 @@ final class PartitionRead {
     private long highWatermark = -1;
     private long lastStableOffset = -1;
     private long logStartOffset = -1;
+    private long logEndOffset = -1;
     private int preferredReplica = -1;
 
     /** Null before the first read. The shard sets it without the monitor. */
@@ -412,6 +413,7 @@ final class PartitionRead {
         TierRead tiered = tier;
         fail(new Refusal(error, ErrorCodes.describe(error, false) + (tiered == null ? "" : tiered.cause())));
         logStartOffset = rejection.logStartOffset();
+        logEndOffset = rejection.logEndOffset();
     }
 
     void diverged(Effect.AnswerDiverging answer) {
@@ -471,8 +473,11 @@ final class PartitionRead {
             if (transfer && key != null && topics.mayBeDropped(key, logStartOffset)) {
                 partition.getTransferBuilder().setRequestedStartOffset(0);
             }
-            if (transfer && wanted.hasCopiedAt() && refusal.error() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE) {
-                topics.describeHistory(wanted.getCopiedAt(), partition.getTransferBuilder());
+            if (transfer && refusal.error() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE) {
+                partition.setLogEndOffset(logEndOffset);
+                if (wanted.hasCopiedAt()) {
+                    topics.describeHistory(wanted.getCopiedAt(), partition.getTransferBuilder());
+                }
             }
         } else if (diverging != null) {
             partition.setDivergingEpoch(diverging);

@@ -1,35 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.image.Retractions;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.InspectedSource;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.MissedErasures;
 import io.tidemark.mirror.sync.RetractionSync;
 import io.tidemark.mirror.sync.SwitchoverCheck;
-import io.tidemark.record.BatchRecords;
-import io.tidemark.record.Batches;
-import io.tidemark.record.RecordView;
 import io.tidemark.v1.ChangeMirror;
-import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
-import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.ReverseMirrorRequest;
-import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicAlteration;
-import io.tidemark.wire.FieldBytes;
-import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.SpanOffsets;
-import java.nio.ByteBuffer;
+import io.tidemark.wire.TransferReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -130,7 +120,7 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
 
     private long endOffset(TopicImage copy, int partition) {
         try {
-            return target.read(copy, partition, BEYOND_ANY_LOG, 1).getHighWatermark();
+            return TransferReads.endOffset(target.read(copy, partition, BEYOND_ANY_LOG, 1));
         } catch (LinkException offline) {
             return -1;
         }
@@ -179,78 +169,15 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
         return refused;
     }
 
-    /**
-     * A log learns the keys of an erasure from its own erased records, which no transfer returns any more. Notes the partitions that
-     * have older records but not those. Empty while a partition cannot be read.
-     *
-     * @param theirs the source's rows
-     */
+    /** Empty while a partition cannot be read. */
     private Optional<Retraction> checked(Retraction row, List<Retraction> theirs) {
-        TopicImage copy = target.image().topics().get(Uuids.of(row.getTopicId()));
-        if (copy == null || !row.hasSearch() || !row.getWholeKeys()) {
-            return Optional.of(row);
-        }
-        Retraction own = target.image().rows(Retractions.TABLE).get(Retractions.key(row));
-        if (own != null) {
-            return Optional.of(row.toBuilder().setSearch(own.getSearch()).build());
-        }
-        Map<Integer, Long> lastOffsets = row.getSpansList().stream()
-                .collect(Collectors.toMap(RetractedSpan::getPartition, span -> span.getEndOffset() - 1, Math::max));
-        Retraction.Builder checked = row.toBuilder();
+        MissedErasures missed = new MissedErasures(
+                target.image(), theirs, (copy, partition, offset) -> target.read(copy, partition, offset, 1));
         try {
-            for (SearchedPartition.Builder log : checked.getSearchBuilder().getPartitionsBuilderList()) {
-                Long lastOffset = lastOffsets.get(log.getPartition());
-                if (log.getCompactedEndOffset() > 0
-                        && lastOffset != null
-                        && log.getPartition() < copy.partitions().size()
-                        && hasMissed(target.read(copy, log.getPartition(), lastOffset, 1), lastOffset)) {
-                    log.setLacksReplacements(true);
-                }
-            }
+            return Optional.of(missed.noted(row));
         } catch (LinkException offline) {
             return Optional.empty();
         }
-        // This search replaces those that it repeats, but it has not seen this copy either.
-        for (Retraction earlier : repeatedBy(row, RetractionSync.sourceId(copy), theirs)) {
-            Optional<Retraction> here =
-                    checked(earlier.toBuilder().setTopicId(row.getTopicId()).build(), List.of());
-            if (here.isEmpty()) {
-                return here;
-            }
-            Set<Integer> missed = lacking(here.get());
-            missed.removeAll(lacking(earlier));
-            checked.getSearchBuilder().getPartitionsBuilderList().stream()
-                    .filter(log -> missed.contains(log.getPartition()))
-                    .forEach(log -> log.setLacksReplacements(true));
-        }
-        return Optional.of(checked.build());
-    }
-
-    private static List<Retraction> repeatedBy(Retraction row, ByteString sourceId, List<Retraction> theirs) {
-        return theirs.stream()
-                .filter(other -> other.hasSearch()
-                        && other.getTopicId().equals(sourceId)
-                        && other.getTimeMs() < row.getTimeMs()
-                        && RetractedSpans.idOf(other).equals(RetractedSpans.idOf(row)))
-                .toList();
-    }
-
-    private static Set<Integer> lacking(Retraction row) {
-        return row.getSearch().getPartitionsList().stream()
-                .filter(SearchedPartition::getLacksReplacements)
-                .map(SearchedPartition::getPartition)
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private static boolean hasMissed(FetchedPartition read, long offset) {
-        for (ByteBuffer batch : Batches.split(FieldBytes.inPlace(read.getBatches()))) {
-            for (RecordView record : BatchRecords.of(batch)) {
-                if (record.offset() == offset) {
-                    return false;
-                }
-            }
-        }
-        return read.getLogStartOffset() < Math.min(offset, read.getHighWatermark());
     }
 
     /** Returns the refusal, or else {@code earlier}. The trial keeps a lasting refusal from filling the metadata log. */

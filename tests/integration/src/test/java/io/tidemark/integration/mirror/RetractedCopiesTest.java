@@ -160,6 +160,32 @@ class RetractedCopiesTest {
     }
 
     @Test
+    void aCopyKeepsARecordOfAnEarlierEpochThatItHasImportedSinceItsLastCheckpoint() {
+        try (LinkSite east = new LinkSite(1);
+                LinkSite west = new LinkSite(1)) {
+            east.create(NAME, "saved");
+            west.mirrors.create(east.spec(NAME).build());
+            west.awaitRecords(NAME, "saved");
+            east.write(NAME, "recent");
+            west.awaitRecords(NAME, "saved", "recent");
+
+            RetractedSpan.Builder span = RetractedSpan.newBuilder()
+                    .setStartOffset(1)
+                    .setEndOffset(2)
+                    .setLeaderEpoch(east.topic(NAME).getPartitions(0).getLeaderEpoch() + 1)
+                    .setArrivedUntilMs(Long.MAX_VALUE);
+            change(
+                    east,
+                    RETRACTION_CHANGE_RETRACT,
+                    Retraction.newBuilder().setId("later").addSpans(span));
+            retract(east, "marker", 0, 1);
+
+            eventually(() -> assertThat(read(west, NAME, 2)).doesNotContain("saved"));
+            assertThat(read(west, NAME, 2)).containsExactly("recent");
+        }
+    }
+
+    @Test
     @Tag("full")
     void aRunningCopyTakesARetractionWhoseLastRecordsItsSourceHasLost() {
         try (LinkSite east = new LinkSite(3);
