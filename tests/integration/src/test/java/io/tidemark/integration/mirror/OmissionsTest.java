@@ -137,10 +137,13 @@ class OmissionsTest {
                             new NewTopic("__heartbeat", 1, (short) 1).configs(Map.of("min.insync.replicas", "3"))))
                     .all()
                     .get();
-            kafka.alterConsumerGroupOffsets(
+            // Kafka's controller confirms a topic before its broker knows it.
+            eventually(() -> kafka.alterConsumerGroupOffsets(
                             "beats", Map.of(new TopicPartition("__heartbeat", 0), new OffsetAndMetadata(0)))
                     .all()
-                    .get();
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .join());
             var timeout = new ConfigEntry("consumer.session.timeout.ms", "50000");
             kafka.incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.GROUP, "patient"),
