@@ -41,8 +41,9 @@ record ErasureReporter(
         Set<UUID> followed = copies.stream().map(TopicImage::topicId).collect(Collectors.toSet());
         ErasureCoverage coverage =
                 erased.isEmpty() ? new ErasureCoverage(List.of(), List.of(), List.of()) : Erasures.coverage(image);
+        Map<String, String> purgedEarly = erased.isEmpty() ? Map.of() : purgedEarly(image);
         for (TopicImage copy : erased) {
-            ErasedCopy report = report(image, copy, link, followed, coverage);
+            ErasedCopy report = report(image, copy, link, followed, coverage, purgedEarly);
             if (report.getErasedUntilMs() > 0 || !report.getReason().isEmpty()) {
                 reports.put(Uuids.of(RetractionSync.sourceId(copy)), report);
             }
@@ -77,11 +78,29 @@ record ErasureReporter(
                 .toList();
     }
 
+    /** By the id of an erasure, a topic that was purged before its backups and standbys had confirmed it. */
+    private static Map<String, String> purgedEarly(ClusterImage image) {
+        return image.rows(Retractions.RETIRED).values().stream()
+                .filter(Retraction::getUnconfirmed)
+                .collect(Collectors.toMap(RetractedSpans::idOf, Retraction::getTopic, (first, other) -> first));
+    }
+
     /** A related topic that the link does not follow copies no erasure, so each must be repeated and carried out there. */
     private static ErasedCopy report(
-            ClusterImage image, TopicImage copy, MirrorLink link, Set<UUID> followed, ErasureCoverage coverage) {
+            ClusterImage image,
+            TopicImage copy,
+            MirrorLink link,
+            Set<UUID> followed,
+            ErasureCoverage coverage,
+            Map<String, String> purgedEarly) {
         ErasedCopy.Builder report = ErasedCopy.newBuilder().setErasedUntilMs(erasedUntilMs(image, copy, link));
         for (Retraction row : withRetired(image, copy).toList()) {
+            String unconfirmed = purgedEarly.get(RetractedSpans.idOf(row));
+            if (unconfirmed != null && row.getTimeMs() <= report.getErasedUntilMs()) {
+                report.setErasedUntilMs(row.getTimeMs() - 1)
+                        .setReason("its topic " + unconfirmed + " was purged before its backups and standbys had"
+                                + " confirmed; run 'tidemark topic erasures' on that cluster");
+            }
             for (PurgedCopy purged : image.rows(BackupCommands.PURGED).values()) {
                 if (row.getTimeMs() <= report.getErasedUntilMs() && ErasureCoverage.lacks(purged, row)) {
                     report.setErasedUntilMs(row.getTimeMs() - 1)

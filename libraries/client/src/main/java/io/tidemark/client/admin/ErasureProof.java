@@ -147,9 +147,18 @@ public final class ErasureProof {
                 .filter(row -> topic.isEmpty()
                         || row.getTopic().equals(topic)
                         || (ids.contains(RetractedSpans.idOf(row))
-                                && (row.getId().contains(LETTERS) || copies.contains(row.getTopicId()))))
+                                && (row.getId().contains(LETTERS)
+                                        || (row.getUnconfirmed() && wasCopyOf(row, topic))
+                                        || copies.contains(row.getTopicId()))))
                 .filter(row -> !copies(row).isEmpty())
                 .toList();
+    }
+
+    /** Of a purged topic. A standby's row has only the origins of its source's topic, so the name counts too. */
+    private boolean wasCopyOf(Retraction row, String topic) {
+        return ReservedNames.formerName(row.getTopic()).equals(topic)
+                || coverage.related(row).stream()
+                        .anyMatch(other -> other.getName().equals(topic));
     }
 
     private boolean isDeleted(Retraction row) {
