@@ -101,12 +101,21 @@ public final class RetractedSpans {
         return List.copyOf(byPartition.values());
     }
 
-    /** The row without the offsets from each partition's end on. If that changes it, it is the next version, and may have no span. */
-    public static Retraction below(Retraction row, IntToLongFunction endOffsets) {
+    /**
+     * The row without the offsets from each partition's end on. If that changes it, it is the next version, and may have no span.
+     *
+     * @param replacementsEndOffsets below them lie the replacements of the compacted records that each partition lacks
+     */
+    public static Retraction below(
+            Retraction row, IntToLongFunction endOffsets, IntToLongFunction replacementsEndOffsets) {
         Retraction.Builder below = RetractionParts.below(row, endOffsets).toBuilder();
         if (row.hasSearch()) {
             below.getSearchBuilder().getPartitionsBuilderList().stream()
-                    .filter(each -> endOffsets.applyAsLong(each.getPartition()) < each.getCompactedEndOffset())
+                    .filter(each -> each.getCompactedEndOffset() > 0)
+                    .filter(each -> endOffsets.applyAsLong(each.getPartition())
+                            < Math.max(
+                                    each.getCompactedEndOffset(),
+                                    replacementsEndOffsets.applyAsLong(each.getPartition())))
                     .forEach(each -> each.setLacksReplacements(true));
         }
         Retraction cut = below.build();

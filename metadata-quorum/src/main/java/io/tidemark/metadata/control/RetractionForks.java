@@ -131,7 +131,7 @@ final class RetractionForks {
 
     private static void cut(ClusterDraft cluster, TopicImage topic, IntToLongFunction ends) {
         for (Retraction row : Retractions.of(cluster.before(), topic.topicId())) {
-            cluster.put(Retractions.TABLE, RetractedSpans.below(row, ends));
+            cluster.put(Retractions.TABLE, Retractions.below(cluster.before(), row, ends));
         }
     }
 

@@ -56,6 +56,13 @@ public final class MirrorLinks {
         return OWNER_PREFIX + linkName;
     }
 
+    /** The records that replace those which compaction had removed before a mirror copied the partition lie below this offset. */
+    public static long replacementsEndOffset(ClusterImage image, PartitionKey key) {
+        return image.rows(PARTITIONS)
+                .getOrDefault(key, MirrorPartitionRecord.getDefaultInstance())
+                .getReplacementsEndOffset();
+    }
+
     /** Whether the owner names a link, which may have been deleted. */
     public static boolean isLinkOwner(String owner) {
         return owner.startsWith(OWNER_PREFIX);

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 
 /** The table of retractions, with one row for each retraction and topic. Only an operator or its topic's purge removes a row. */
@@ -69,5 +70,14 @@ public final class Retractions {
                 .map(row -> (key(row) + "/" + row.getVersion()).getBytes(StandardCharsets.UTF_8))
                 .mapToLong(name -> UUID.nameUUIDFromBytes(name).getMostSignificantBits())
                 .sum();
+    }
+
+    /** The row for a topic whose copied records end at these offsets. */
+    public static Retraction below(ClusterImage image, Retraction row, IntToLongFunction endOffsets) {
+        UUID topicId = Uuids.of(row.getTopicId());
+        return RetractedSpans.below(
+                row,
+                endOffsets,
+                partition -> MirrorLinks.replacementsEndOffset(image, new PartitionKey(topicId, partition)));
     }
 }

@@ -364,6 +364,8 @@ final class PartitionRead {
                 TransferInfos.addAborted(slice, found, transferInfo);
             }
             transferInfo.setHasTransactions(topics.hasTransactions(key()));
+            transferInfo.setReplacementsEndOffset(
+                    Math.max(transferInfo.getCompactingEndOffset(), topics.replacementsEndOffset(key())));
             topics.describeHistory(wanted.getCopiedAt(), transferInfo);
             if (keepBatches
                     && transferInfo.getHasTransactions()

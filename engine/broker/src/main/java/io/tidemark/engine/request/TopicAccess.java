@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ControllerTerms;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SiteMoves;
@@ -248,6 +249,10 @@ public final class TopicAccess {
         Optional.ofNullable(terms.position()).ifPresent(info::setPosition);
         info.setKeepsCopiedAt(terms.keeps(copiedAt));
         terms.lostAfterMs(copiedAt).ifPresent(info::setLostAfterMs);
+    }
+
+    long replacementsEndOffset(PartitionKey key) {
+        return MirrorLinks.replacementsEndOffset(image.get(), key);
     }
 
     MirrorCuts.Visibility visibility(PartitionKey key, boolean mayBeFollower) {

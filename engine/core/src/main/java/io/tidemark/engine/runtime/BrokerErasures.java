@@ -103,6 +103,7 @@ final class BrokerErasures {
                     isConfirmed,
                     all.getHurried(),
                     new UnseenRecords.Searches(
+                            brokerId,
                             topic,
                             Erasures.searchesAfter(rows, all.getErasedUntilMs()),
                             housekeeping.compaction(topic, all.getHurried())));

@@ -4,10 +4,12 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.ErasableLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SearchedPartition;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,11 +41,13 @@ final class UnseenRecords {
     /** Those of a topic's unconfirmed erasures. Immutable. */
     static final class Searches {
         private final Map<Integer, List<Search>> byPartition = new HashMap<>();
+        private final int brokerId;
         private final TopicImage topic;
         private final @Nullable Consumer<PartitionHost> compaction;
 
         /** @param compaction null unless the topic is compacted */
-        Searches(TopicImage topic, List<Retraction> rows, @Nullable Consumer<PartitionHost> compaction) {
+        Searches(int brokerId, TopicImage topic, List<Retraction> rows, @Nullable Consumer<PartitionHost> compaction) {
+            this.brokerId = brokerId;
             this.topic = topic;
             this.compaction = compaction;
             rows.forEach(row -> row.getSearch().getPartitionsList().forEach(log -> byPartition
@@ -101,7 +105,7 @@ final class UnseenRecords {
             String repeat = ErasedCopies.repeat(search.row);
             if (search.log.getLacksReplacements()) {
                 return "it may have older values that the searched log had compacted; on a standby, run 'tidemark mirror"
-                        + " resync', and otherwise " + repeat;
+                        + " resync' with --topic " + work.searches().topic.name() + ", and otherwise " + repeat;
             } else if (state.logStartOffset() < search.log.getStartOffset()) {
                 return "the search began at offset " + search.log.getStartOffset()
                         + ", above its log start; if it follows no other log, " + repeat;
@@ -131,6 +135,11 @@ final class UnseenRecords {
             long nowMs)
             throws IOException {
         ReplicaState state = host.state();
+        String backlog = backlog(host, state, work.searches());
+        if (!backlog.isEmpty()) {
+            targetOffset = -1;
+            return backlog;
+        }
         if (targetOffset < 0 || layout != work.layout()) {
             // Beyond the search, because a later record may have replaced an erased one before this log had copied it.
             files.roll();
@@ -159,6 +168,23 @@ final class UnseenRecords {
                         + " wait for delete.retention.ms, and the search has not seen them"
                 : "it is being compacted up to offset " + targetOffset
                         + ", unless min.compaction.lag.ms or an open transaction delays that";
+    }
+
+    /**
+     * A log that copies a compacted one can get the record that replaces one of its values only at the very end. Returns why it may still
+     * lack such a record; empty if it has them all.
+     */
+    private static String backlog(PartitionHost host, ReplicaState state, Searches searches) {
+        if (!state.committedIsr().contains(searches.brokerId)) {
+            return "it is not in sync, and may lack the records that replace its older values";
+        }
+        long endOffset = searches.topic.state() == TopicState.TOPIC_STATE_WRITABLE
+                ? 0
+                : MirrorLinks.replacementsEndOffset(host.ports.image().get(), host.key);
+        return state.highWatermark() < endOffset
+                ? "the records that replace its older values reach offset " + endOffset
+                        + ", which it has not copied; wait for its mirror, or purge the topic if it has none"
+                : "";
     }
 
     private void scan(PartitionHost host, ErasableLog files, long offset) {

@@ -135,6 +135,13 @@ final class Checkpoint {
         change().clearAwaited().addAllAwaited(awaited);
     }
 
+    /** A copy that keeps ahead of its source's compaction saves nothing. */
+    void raiseReplacementsEnd(long endOffset, long copiedEndOffset) {
+        if (Math.max(row.getReplacementsEndOffset(), copiedEndOffset) < endOffset) {
+            change().setReplacementsEndOffset(endOffset);
+        }
+    }
+
     /** Returns whether the term is new. Within a term, the position is saved only along with the next change. */
     boolean putSourcePosition(HistoryPosition position) {
         boolean isNew = position.getTermId() != row.getSourcePosition().getTermId();

@@ -315,6 +315,7 @@ final class PartitionCopier {
         boolean writesFail = !target.message().isEmpty();
         cut.onSourceStart(sourceStartOffset, history, queue, recoveryPoint.completeUntilMs(), writesFail, clock);
         if (history != null) {
+            checkpoint.raiseReplacementsEnd(history.replacementsEndOffset(), fromOffset);
             cut.torn()
                     .onFetched(
                             task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());

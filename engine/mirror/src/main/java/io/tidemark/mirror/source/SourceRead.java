@@ -110,6 +110,7 @@ public sealed interface SourceRead {
      * @param hasTransactions whether the partition may get batches with a commit time
      * @param lacksRecords whether a stored batch may have lost records, or its commit time, to compaction or an earlier copy
      * @param requestedStartOffset the source may lack the records from here to its log start only because it has turned tiering off
+     * @param replacementsEndOffset the records that replace the compacted ones lie below this offset, also if the source is a mirror
      */
     record History(
             List<Long> arrivalTimesMs,
@@ -118,7 +119,8 @@ public sealed interface SourceRead {
             long compactedEndOffset,
             boolean hasTransactions,
             boolean lacksRecords,
-            long requestedStartOffset) {}
+            long requestedStartOffset,
+            long replacementsEndOffset) {}
 
     /**
      * What a Tidemark cluster has recorded of its own history.

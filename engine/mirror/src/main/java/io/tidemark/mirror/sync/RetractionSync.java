@@ -114,7 +114,7 @@ public final class RetractionSync {
                 .setTopicId(Uuids.toBytes(copy.topicId()))
                 .setVersion(Math.max(theirs.getVersion(), own == null ? 0 : own.getVersion() + 1))
                 .build();
-        return TopicStates.isCopy(copy.state()) ? row : RetractedSpans.below(row, copy::forkOffset);
+        return TopicStates.isCopy(copy.state()) ? row : Retractions.below(image, row, copy::forkOffset);
     }
 
     /**

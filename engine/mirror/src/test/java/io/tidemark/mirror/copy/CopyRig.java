@@ -179,7 +179,8 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                                     log.compactedEnd,
                                     hasTransactions,
                                     position.offset() < log.sparseEnd,
-                                    log.requestedStart)
+                                    log.requestedStart,
+                                    0)
                             : null);
             bytes += read instanceof SourceRead.Records records
                     ? records.batches().remaining()

@@ -25,7 +25,7 @@ class LocalEndTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aPlaceholder(boolean wasCopied) {
-        SourceRead.History history = new SourceRead.History(List.of(5_000L), 0, 0, 0, false, false, Long.MAX_VALUE);
+        SourceRead.History history = new SourceRead.History(List.of(5_000L), 0, 0, 0, false, false, Long.MAX_VALUE, 0);
         end.find(20, wasCopied, false, CAUGHT_UP);
 
         end.onRead(

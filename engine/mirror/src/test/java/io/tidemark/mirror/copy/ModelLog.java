@@ -131,7 +131,7 @@ final class ModelLog {
         List<Long> arrivalsMs = Batches.split(ByteBuffer.wrap(found.toByteArray())).stream()
                 .map(batch -> RecordBatch.maxTimestampMs(batch) + 1)
                 .toList();
-        return new SourceRead.History(arrivalsMs, 0, 0, 0, false, false, Long.MAX_VALUE);
+        return new SourceRead.History(arrivalsMs, 0, 0, 0, false, false, Long.MAX_VALUE, 0);
     }
 
     private SourceRead.@Nullable Lineage lineage(SourceFetch.Position position) {
