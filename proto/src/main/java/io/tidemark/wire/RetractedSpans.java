@@ -39,11 +39,6 @@ public final class RetractedSpans {
         return row.getPartOf().isEmpty() ? row.getId() : row.getPartOf();
     }
 
-    /** The id of the first of the rows that one command has stored for this row's topic. */
-    public static String firstIdOf(Retraction row) {
-        return row.getId().replaceFirst("-\\d+$", "");
-    }
-
     /** Whether the row has anything that a node of level 12 would drop or misread. */
     public static boolean isNewer(Retraction row) {
         return row.getFormat() != 0

@@ -12,6 +12,7 @@ import static io.tidemark.cli.tier.ErasureSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Header;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +131,32 @@ class LaggingErasureTest {
             site.cluster.start(3);
 
             assertThat(site.run(3, BRIEFLY)).contains("not in sync");
+        }
+    }
+
+    @Test
+    void aStandbyThatLacksOnlyAnAbortedRecordConfirms() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            createWithSecret(site);
+            mirror(site, standby);
+            write(site, "t", "ann", "v-latest");
+            Site.eventually(() -> assertThat(standby.run("consume t").out()).contains("v-latest"));
+            compactTo(site, 1);
+            site.run(0, "topic alter t --set min.cleanable.dirty.ratio=1 --set segment.ms=1h --yes");
+            try (TransactionalProducer producer =
+                    TransactionalProducer.create(site.cluster.clientConfig().with("transactional.id", "till"))) {
+                producer.begin();
+                producer.send(Site.record("t", 0, "ann")).join();
+                producer.abort();
+            }
+            write(site, "t", "bob", "v-kept");
+            Site.eventually(() -> assertThat(standby.run("consume t").out()).contains("v-kept"));
+
+            erase(site, "--key ann");
+
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(standby.cluster.dataDirectory(1))).isEmpty();
         }
     }
 

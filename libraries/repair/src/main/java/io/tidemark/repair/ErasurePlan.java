@@ -306,7 +306,7 @@ public final class ErasurePlan {
                         // This search replaces the one that it repeats, whose keys a lagging replica may still need.
                         .setWholeKeys(first.getWholeKeys() || (!erasureId.equals(id) && selectsWholeKeys()))
                         .setSearch(ErasureSearch.newBuilder()
-                                .addAllPartitions(searched.unseen.getOrDefault(topicId, List.of()))
+                                .addAllPartitions(searched.logsOf(topicId, topic.getName()))
                                 .addAllOriginIds(Stream.concat(
                                                 RelatedTopics.lineage(topic).stream(),
                                                 related.linksOf(topic, formerTopics).stream())
@@ -455,7 +455,9 @@ public final class ErasurePlan {
         ListedRecords found = letterSearch.run(target.scanner, partitions, searched::addUnseen);
         Scope wanted =
                 new Scope(partitions, Selection.ofAll(Set.of()).with(new Content(Set.of(), Map.of(), found)), true);
-        List<Retraction> matching = found.count() == 0 ? List.of() : rows(wanted, search(wanted), rowId);
+        Findings selected = found.count() == 0 ? new Findings() : search(wanted);
+        searched.committedEnds.putAll(selected.committedEnds);
+        List<Retraction> matching = rows(wanted, selected, rowId);
         Set<ByteString> affected = new HashSet<>(searched.unseen.keySet());
         matching.forEach(row -> affected.add(row.getTopicId()));
         // The proof requires the erasure in each of their copies.

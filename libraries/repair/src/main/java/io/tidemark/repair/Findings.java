@@ -47,6 +47,9 @@ public final class Findings {
     /** By topic id, the partitions that had deleted records of the selection's range. */
     final Map<ByteString, List<SearchedPartition>> unseen = new HashMap<>();
 
+    /** The offset after each partition's last selected record that is not aborted. */
+    final Map<TopicPartition, Long> committedEnds = new HashMap<>();
+
     long abortedUnseen;
     private boolean isApproximate;
 
@@ -64,6 +67,7 @@ public final class Findings {
             return;
         }
         counts.put(partition, tally.counts());
+        committedEnds.put(partition, tally.committedEndOffset());
         hiddenBy.addAll(tally.hiddenBy());
         isApproximate |= tally.isApproximate();
         spans.add(partition, tally.spans());
@@ -78,6 +82,16 @@ public final class Findings {
     void addUnseen(LogWalk walk) {
         walk.unseen().ifPresent(log -> unseen.computeIfAbsent(walk.partition().topicId(), id -> new ArrayList<>())
                 .add(log));
+    }
+
+    /** What an erasure stores of a topic's search. */
+    List<SearchedPartition> logsOf(ByteString topicId, String topic) {
+        return unseen.getOrDefault(topicId, List.of()).stream()
+                .map(log -> log.toBuilder()
+                        .setSelectedEndOffset(
+                                committedEnds.getOrDefault(new TopicPartition(topic, log.getPartition()), 0L))
+                        .build())
+                .toList();
     }
 
     boolean isApproximate() {

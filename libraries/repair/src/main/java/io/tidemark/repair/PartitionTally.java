@@ -27,6 +27,7 @@ public final class PartitionTally {
     private final Samples samples = new Samples();
     private long firstOffset = -1;
     private long lastOffset = -1;
+    private long committedEndOffset;
     private long records;
     private long aborted;
     private long abortedUnseen;
@@ -142,6 +143,7 @@ public final class PartitionTally {
                     .filter(part -> Arrays.stream(chosen).anyMatch(part.offsets()::has))
                     .forEach(part -> hiddenBy.add(part.id()));
         }
+        committedEndOffset = committed == 0 ? committedEndOffset : chosen[committed - 1] + 1;
         records += committed;
         aborted += chosen.length - committed;
         isApproximate |= !batch.isExact();
@@ -161,6 +163,11 @@ public final class PartitionTally {
                 aborted,
                 keptBetween,
                 alreadyHidden);
+    }
+
+    /** The offset after the last selected record that is not aborted; 0 if there is none. */
+    long committedEndOffset() {
+        return committedEndOffset;
     }
 
     SpanBuilder spans() {

@@ -177,7 +177,7 @@ final class RetractionChanges {
         Retraction first = given.hasSearch()
                 ? given
                 : cluster.rows(Retractions.TABLE)
-                        .getOrDefault(topic.topicId() + "/" + RetractedSpans.firstIdOf(given), given);
+                        .getOrDefault(topic.topicId() + "/" + given.getId().replaceFirst("-\\d+$", ""), given);
         return first.getSearch().getPartitionsList().stream().anyMatch(SearchedPartition::getWasCleaned);
     }
 

@@ -35,7 +35,7 @@ class MissedErasuresTest {
     @ParameterizedTest
     @CsvSource({"0, 3, true", "0, 0, false", "3, 3, false", "8, 9, false"})
     void aCopyHasMissedAnErasedRecordOnlyIfItHasOlderOnes(long startOffset, long endOffset, boolean isMissed) {
-        erase(first("a", "").addSpans(span(1)));
+        erase(first("a", "", 8).addSpans(span(1)));
 
         merge(startOffset, endOffset);
 
@@ -43,38 +43,15 @@ class MissedErasuresTest {
     }
 
     @Test
-    void aMissCountsInARowThatContinuesTheErasureAndOutlastsARepeatedSearch() {
-        erase(first("a", ""));
-        merge(0, 3);
-        assertThat(lacking()).isEmpty();
-
+    void aMissCountsIfALaterRowHasTheRecordAndOutlastsARepeatedSearch() {
+        erase(first("a", "", 8).addSpans(span(0)));
         erase(row("a-1", "a").addSpans(span(1)));
         merge(0, 3);
         assertThat(lacking()).containsExactly(1);
 
-        erase(first("b", "a"));
+        erase(first("b", "a", 0));
         merge(0, 3);
         assertThat(lacking()).containsExactly(1);
-    }
-
-    @Test
-    void aLaterRowKeepsTheMissOfTheFirst() {
-        erase(first("a", "").addSpans(span(0)));
-        erase(row("a-1", "a").addSpans(span(1)));
-
-        merge(0, 3);
-
-        assertThat(lacking()).containsExactly(0, 1);
-    }
-
-    @Test
-    void aLaterRowWithoutAMissLeavesTheSearchToTheFirst() {
-        erase(first("a", "").addSpans(span(0)));
-        erase(row("a-1", "a").addSpans(span(1)));
-
-        merge(0, 0);
-
-        assertThat(search().getId()).isEqualTo("a");
     }
 
     private static RetractedSpan.Builder span(int partition) {
@@ -92,11 +69,14 @@ class MissedErasuresTest {
                 .setWholeKeys(true);
     }
 
-    private static Retraction.Builder first(String id, String partOf) {
+    /** Of a search that has selected no committed record in partition 0. */
+    private static Retraction.Builder first(String id, String partOf, long selectedEndOffset) {
         SearchedPartition.Builder log =
                 SearchedPartition.newBuilder().setCompactedEndOffset(9).setWasCleaned(true);
         return row(id, partOf)
-                .setSearch(ErasureSearch.newBuilder().addPartitions(log).addPartitions(log.setPartition(1)));
+                .setSearch(ErasureSearch.newBuilder()
+                        .addPartitions(log)
+                        .addPartitions(log.setPartition(1).setSelectedEndOffset(selectedEndOffset)));
     }
 
     private void erase(Retraction.Builder row) {
