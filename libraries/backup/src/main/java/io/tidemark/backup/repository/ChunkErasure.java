@@ -99,7 +99,8 @@ final class ChunkErasure {
                 .filter(timeline ->
                         selector.searches(topic, timeline, timeline.equals(latest.get(timeline.partition()))))
                 .toList();
-        if (!searched.isEmpty() && !selector.erasureId().isEmpty()) {
+        boolean isEarly = mayReadUnseen(topic, latest, rows);
+        if (!searched.isEmpty() && !selector.erasureId().isEmpty() && !isEarly) {
             finishing.add(searchedKey(topic.id(), selector.erasureId()));
         }
         List<Retraction> due = new ArrayList<>();
@@ -121,7 +122,8 @@ final class ChunkErasure {
                     && mayHaveUnseen(topic, timelines, row)) {
                 unfinished.put(
                         topic.id(),
-                        "it may have matching records that the cluster had deleted; " + ErasedCopies.repeat(row)
+                        "it may have matching records that the cluster had deleted; "
+                                + (isEarly ? "let the backup catch up, and then " : "") + ErasedCopies.repeat(row)
                                 + " and this repository as --repo");
             } else if (hasAll || !topic.isActive()) {
                 finishing.add(key);
@@ -136,6 +138,19 @@ final class ChunkErasure {
                         byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), false)));
         searched.forEach(
                 timeline -> byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), true)));
+    }
+
+    /** A standby can still have records that the searched log had deleted, and its backup reads them unless it is past their offsets. */
+    private static boolean mayReadUnseen(TopicHistory topic, Map<Integer, Timeline> latest, List<Retraction> rows) {
+        return topic.isActive()
+                && Boolean.TRUE.equals(topic.latest().settings().mirror())
+                && rows.stream()
+                        .flatMap(row -> row.getSearch().getPartitionsList().stream())
+                        .anyMatch(log -> {
+                            Timeline timeline = latest.get(log.getPartition());
+                            return Math.max(log.getStartOffset(), log.getCompactedEndOffset())
+                                    > (timeline == null ? 0 : timeline.endOffset());
+                        });
     }
 
     /** False only if every record here was in the log that the erasure has searched. */
