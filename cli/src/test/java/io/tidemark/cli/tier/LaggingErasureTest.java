@@ -12,9 +12,11 @@ import static io.tidemark.cli.tier.ErasureSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Header;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +133,65 @@ class LaggingErasureTest {
             site.cluster.start(3);
 
             assertThat(site.run(3, BRIEFLY)).contains("not in sync");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void anUncleanElectionOfAReplicaWithAnOlderValueNeedsAnotherSearch() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3));
+                Admin admin = Admin.create(site.cluster.clientConfig())) {
+            site.run(
+                    0,
+                    "topic create t --partitions 1 --replication-factor 2 --config cleanup.policy=compact"
+                            + " --config min.insync.replicas=1 --config unclean.leader.election.enable=true");
+            List<Integer> replicas =
+                    admin.describeTopics(List.of("t")).get(0).getPartitions(0).getReplicasList();
+            write(site, "t", "ann", "v-secret");
+            site.cluster.stop(replicas.get(1));
+            write(site, "t", "ann", "v-second");
+            write(site, "t", "bob", "v-kept");
+            compactTo(site, 2);
+            String id = erase(site, "--key ann");
+            site.cluster.kill(replicas.get(0));
+            site.cluster.start(replicas.get(1));
+            site.write("t", "later", 3);
+            site.cluster.start(replicas.get(0));
+
+            Site.eventually(() -> assertThat(site.run(3, BRIEFLY)).contains("may have older values"));
+            erase(site, "--key ann --repeat " + id);
+
+            site.run(0, WAIT);
+            replicas.forEach(node -> assertThat(SECRET.filesUnder(site.cluster.dataDirectory(node)))
+                    .isEmpty());
+        }
+    }
+
+    @Test
+    void theSearchOfAStandbysRepositoryCountsOnlyOnceItsBackupHasCaughtUp(@TempDir Path repository) {
+        String repo = " --repo " + repository;
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            createWithSecret(site);
+            mirror(site, standby);
+            standby.run(0, "backup run --topic t" + repo);
+            write(site, "t", "ann", "v-latest");
+            write(site, "t", "bob", "v-kept");
+            Site.eventually(() -> assertThat(standby.run("consume t").out()).contains("v-kept"));
+            compactTo(site, 2);
+            String id = erase(site, "--key ann");
+            Site.eventually(
+                    () -> assertThat(standby.run("topic erasures t").out()).contains(listed(id)));
+            String repeat = "topic erase t --key ann --repeat " + id + repo + YES;
+
+            standby.run(repeat);
+            standby.run(0, "backup run --topic t" + repo);
+            standby.run("backup prune --keep 30d --record --yes" + repo);
+            assertThat(standby.run(3, BRIEFLY)).containsPattern("backup-\\S+ +pending.*--repeat");
+
+            standby.run(repeat);
+            site.run(0, WAIT);
+            assertThat(SECRET.filesUnder(repository)).isEmpty();
         }
     }
 

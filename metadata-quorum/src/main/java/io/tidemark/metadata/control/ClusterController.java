@@ -124,8 +124,8 @@ public final class ClusterController {
                             + ", but the cluster is at level " + image.featureLevel()
                             + "; run `tidemark features upgrade` first");
         }
-        Decision decision =
-                RetiredRetractions.complete(draft, NameOwnership.enforce(draft, command, applyRule(draft, command)));
+        Decision ruled = NameOwnership.enforce(draft, command, applyRule(draft, command));
+        Decision decision = RetiredRetractions.complete(draft, UncleanErasures.complete(draft, ruled));
         return LifetimeRecording.complete(
                 draft, command, TierRules.complete(draft, RetractionChanges.enforce(draft, decision)));
     }

@@ -155,7 +155,7 @@ final class RetractionChanges {
         long earliestMs = given.getErased() ? Erasures.lastMs(Erasures.of(cluster.before(), topic.topicId())) + 1 : 0;
         Retraction.Builder row = Retraction.newBuilder();
         if (given.getErased() && given.hasSearch()) {
-            row.setSearch(given.getSearch());
+            row.setSearch(UncleanErasures.withLaterElections(topic, given.getSearch()));
         }
         return put(row.setErased(given.getErased())
                 .setWholeKeys(given.getErased() && given.getWholeKeys() && (isCompacted || wasCompacted(topic, given)))
