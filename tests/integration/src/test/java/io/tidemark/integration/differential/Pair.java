@@ -55,15 +55,14 @@ final class Pair implements AutoCloseable {
     /** {@code settings} apply to both systems, and {@code kafkaOnly} has further lines for Kafka. */
     Pair(Path directory, Map<String, String> settings, List<String> kafkaOnly)
             throws IOException, InterruptedException {
-        List<String> addresses =
-                FreePorts.take(3).stream().map(port -> "127.0.0.1:" + port).toList();
+        List<Integer> ports = FreePorts.take(3);
+        List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         List<String> lines = new ArrayList<>(KAFKA_SETTINGS);
         lines.add("listeners=PLAINTEXT://%s,SASL_PLAINTEXT://%s,CONTROLLER://%s".formatted(addresses.toArray()));
-        lines.add("controller.quorum.voters=1@" + addresses.get(2));
         Stream.of(Broker.SETTINGS, settings)
                 .forEach(each -> each.forEach((key, value) -> lines.add(key + "=" + value)));
         lines.addAll(kafkaOnly);
-        process = new KafkaBroker(directory, "PLAINTEXT", lines);
+        process = new KafkaBroker(directory, "PLAINTEXT", lines, List.of(ports.get(0), ports.get(2)));
         kafka = new Broker(addresses.get(0), addresses.get(1), true, () -> assertThatCode(process::restart)
                 .doesNotThrowAnyException());
         try {

@@ -22,7 +22,7 @@ public final class KafkaBroker implements AutoCloseable {
     public static final Path HOME = Path.of(
             System.getenv().getOrDefault("TEST_KAFKA_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka"));
 
-    private final List<Integer> ports = FreePorts.take(2);
+    private final List<Integer> ports;
     private final Path config;
     private Process process;
 
@@ -32,6 +32,13 @@ public final class KafkaBroker implements AutoCloseable {
 
     public KafkaBroker(Path directory, String protocol, List<String> settings)
             throws IOException, InterruptedException {
+        this(directory, protocol, settings, FreePorts.take(2));
+    }
+
+    /** @param ports the broker's, then the controller's; settings that replace the listeners must keep both */
+    public KafkaBroker(Path directory, String protocol, List<String> settings, List<Integer> ports)
+            throws IOException, InterruptedException {
+        this.ports = ports;
         assumeTrue(Files.exists(HOME.resolve(".complete")), "run build/install-kafka");
         String controller = "127.0.0.1:" + ports.get(1);
         config = Files.write(
