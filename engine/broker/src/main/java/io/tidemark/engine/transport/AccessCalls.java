@@ -26,6 +26,8 @@ import io.tidemark.v1.TransactionServiceGrpc;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +38,21 @@ final class AccessCalls implements ServerInterceptor {
     private static final Set<String> OUTSIDE_REQUEST_LAYER =
             Set.of(ControllerServiceGrpc.SERVICE_NAME, NodeServiceGrpc.SERVICE_NAME);
 
-    /** Their responses would be incomplete or outdated while the node loads its metadata, and would not show it. */
-    private static final Set<String> LISTINGS = Set.of(
-            GroupServiceGrpc.getListGroupsMethod().getFullMethodName(),
-            TransactionServiceGrpc.getListTransactionsMethod().getFullMethodName(),
-            AdminServiceGrpc.getDescribeConfigsMethod().getFullMethodName());
+    /** While the node loads its metadata, their responses would be incomplete or call a topic unknown, and would not show why. */
+    private static final Set<String> NEED_METADATA = Stream.of(
+                    GroupServiceGrpc.getListGroupsMethod(),
+                    TransactionServiceGrpc.getListTransactionsMethod(),
+                    AdminServiceGrpc.getDescribeConfigsMethod(),
+                    AdminServiceGrpc.getAlterConfigsMethod(),
+                    AdminServiceGrpc.getCreatePartitionsMethod(),
+                    AdminServiceGrpc.getDeleteTopicMethod(),
+                    AdminServiceGrpc.getUndeleteTopicMethod(),
+                    AdminServiceGrpc.getChangeRetractionsMethod(),
+                    AdminServiceGrpc.getPlanReassignmentsMethod(),
+                    AdminServiceGrpc.getAlterReassignmentsMethod(),
+                    AdminServiceGrpc.getElectLeadersMethod())
+            .map(MethodDescriptor::getFullMethodName)
+            .collect(Collectors.toUnmodifiableSet());
 
     private final Authorizer authorizer;
 
@@ -75,7 +87,7 @@ final class AccessCalls implements ServerInterceptor {
                     .withDescription("this node has not loaded the current ACLs yet; retry")
                     .asRuntimeException();
         }
-        if (!authorizer.isReady() && LISTINGS.contains(name)) {
+        if (!authorizer.isReady() && NEED_METADATA.contains(name)) {
             return Status.UNAVAILABLE
                     .withDescription("this node has not loaded the current metadata from its quorum yet; retry")
                     .asRuntimeException();

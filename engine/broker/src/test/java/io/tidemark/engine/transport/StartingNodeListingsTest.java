@@ -62,6 +62,28 @@ class StartingNodeListingsTest {
                 assertThat(calls.refusal(RequestContext.LOCAL, method)).isNull());
     }
 
+    @Test
+    void aCallThatLooksUpATopicWaitsRatherThanCallItUnknown() {
+        AccessCalls calls = new AccessCalls(authorizer);
+        List<MethodDescriptor<?, ?>> lookups = List.of(
+                AdminServiceGrpc.getAlterConfigsMethod(),
+                AdminServiceGrpc.getCreatePartitionsMethod(),
+                AdminServiceGrpc.getDeleteTopicMethod(),
+                AdminServiceGrpc.getUndeleteTopicMethod(),
+                AdminServiceGrpc.getChangeRetractionsMethod(),
+                AdminServiceGrpc.getPlanReassignmentsMethod(),
+                AdminServiceGrpc.getAlterReassignmentsMethod(),
+                AdminServiceGrpc.getElectLeadersMethod());
+        lookups.forEach(method -> assertThat(calls.refusal(RequestContext.LOCAL, method))
+                .as(method.getFullMethodName())
+                .hasMessageContaining("UNAVAILABLE"));
+
+        authorizer.readyAt(-1);
+
+        lookups.forEach(method ->
+                assertThat(calls.refusal(RequestContext.LOCAL, method)).isNull());
+    }
+
     private List<TopicDescription> describeAll() {
         return requests.topics()
                 .describeTopics(RequestContext.LOCAL, DescribeTopicsRequest.getDefaultInstance())
