@@ -57,6 +57,10 @@ final class LogWalk {
     private long expiredEndOffset;
     private boolean hasHoles;
     private int leaderEpoch;
+
+    /** A later leader's log was read only in part, so it may have records that the walk has not seen. */
+    private int firstLeaderEpoch = Integer.MAX_VALUE;
+
     private boolean hasTransactions;
 
     /** Whether it has visited a batch with a time after the range. */
@@ -113,7 +117,7 @@ final class LogWalk {
         return log.getStartOffset() + log.getCompactedEndOffset() == 0
                 ? Optional.empty()
                 : Optional.of(log.setPartition(partition.partition())
-                        .setLeaderEpoch(leaderEpoch)
+                        .setLeaderEpoch(Math.min(firstLeaderEpoch, leaderEpoch))
                         .setWasCleaned(compactingEndOffset > logStartOffset)
                         .build());
     }
@@ -143,6 +147,7 @@ final class LogWalk {
         }
         TransferInfo info = result.response().getTransfer();
         leaderEpoch = info.getLeaderEpoch();
+        firstLeaderEpoch = Math.min(firstLeaderEpoch, leaderEpoch);
         highWatermark = Math.max(highWatermark, result.highWatermark());
         hasTransactions |= info.getHasTransactions();
         compactingEndOffset = Math.max(

@@ -139,6 +139,22 @@ class LogWalkTest {
     }
 
     @Test
+    void aWalkAcrossAnElectionHasNotSearchedTheNewLeadersLog() {
+        log.write(1, 10, "a=1");
+        log.write(1, 11, "b=1");
+        log.compactingEndOffset = 2;
+        log.batchesPerRead = 1;
+        log.leaderEpoch = 3;
+
+        LogWalk walk = log.run(new LogWalk(FakeLog.PARTITION, LogWalk.Range.ofOffsets(0, 2), batch -> {
+            log.leaderEpoch = 4;
+            return true;
+        }));
+
+        assertThat(walk.unseen().orElseThrow().getLeaderEpoch()).isEqualTo(3);
+    }
+
+    @Test
     void aTruncationFailsTheWalk() {
         ReadPosition from = new ReadPosition(FakeLog.PARTITION, 0);
         ReadResult diverged =
