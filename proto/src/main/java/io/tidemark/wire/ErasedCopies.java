@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.ErasedCopy;
+import io.tidemark.v1.Exposure;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
@@ -151,6 +152,17 @@ public final class ErasedCopies {
     /** Completes the reason of a copy that an erasure must search. */
     public static String repeat(Retraction erasure) {
         return "run its 'tidemark topic erase' again with --repeat " + RetractedSpans.idOf(erasure) + ".CHECK";
+    }
+
+    /** Whether a backup may have read records that the row's search has not seen, even after its repository was searched. */
+    public static boolean isExposed(Retraction erasure) {
+        return erasure.getSearch().getExposure() != Exposure.EXPOSURE_UNSPECIFIED;
+    }
+
+    /** What an {@link #isExposed exposed} erasure needs of a repository. */
+    public static String searchAgain(Retraction erasure) {
+        return "a backup may read records that the search has not seen, from another log than the searched one; once the"
+                + " replicas are clean, run the backup, and then " + repeat(erasure) + " and this repository as --repo";
     }
 
     /** The report that lifts a copy's rate limit. */

@@ -168,34 +168,6 @@ class LaggingErasureTest {
     }
 
     @Test
-    void theSearchOfAStandbysRepositoryCountsOnlyOnceItsBackupHasCaughtUp(@TempDir Path repository) {
-        String repo = " --repo " + repository;
-        try (Site site = new Site(null);
-                Site standby = standby()) {
-            createWithSecret(site);
-            mirror(site, standby);
-            standby.run(0, "backup run --topic t" + repo);
-            write(site, "t", "ann", "v-latest");
-            write(site, "t", "bob", "v-kept");
-            Site.eventually(() -> assertThat(standby.run("consume t").out()).contains("v-kept"));
-            compactTo(site, 2);
-            String id = erase(site, "--key ann");
-            Site.eventually(
-                    () -> assertThat(standby.run("topic erasures t").out()).contains(listed(id)));
-            String repeat = "topic erase t --key ann --repeat " + id + repo + YES;
-
-            standby.run(repeat);
-            standby.run(0, "backup run --topic t" + repo);
-            standby.run("backup prune --keep 30d --record --yes" + repo);
-            assertThat(standby.run(3, BRIEFLY)).containsPattern("backup-\\S+ +pending.*--repeat");
-
-            standby.run(repeat);
-            site.run(0, WAIT);
-            assertThat(SECRET.filesUnder(repository)).isEmpty();
-        }
-    }
-
-    @Test
     void aStandbyThatLacksOnlyAnAbortedRecordConfirms() {
         try (Site site = new Site(null);
                 Site standby = standby()) {

@@ -44,6 +44,7 @@ public final class ErasureReports {
                         .addCopies(ErasedCopy.newBuilder()
                                 .setName(name)
                                 .setErasedUntilMs(topic.getValue().untilMs())
+                                .setExposedUntilMs(topic.getValue().exposedUntilMs())
                                 .setReason(topic.getValue().reason()))
                         .build())
                 .toList();
@@ -90,8 +91,9 @@ public final class ErasureReports {
                         .filter(copy ->
                                 !repository.wasSearched(TopicIds.of(copy.getTopicId()), RetractedSpans.idOf(row)))
                         .findFirst()
-                        .ifPresent(
-                                copy -> erased.put(topicId, new Prune.Erased(row.getTimeMs() - 1, reason(row, copy))));
+                        .ifPresent(copy -> erased.put(
+                                topicId,
+                                new Prune.Erased(row.getTimeMs() - 1, reason(row, copy), claimed.exposedUntilMs())));
             }
         }
     }

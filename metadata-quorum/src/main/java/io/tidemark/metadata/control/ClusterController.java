@@ -125,7 +125,7 @@ public final class ClusterController {
                             + "; run `tidemark features upgrade` first");
         }
         Decision ruled = NameOwnership.enforce(draft, command, applyRule(draft, command));
-        Decision decision = RetiredRetractions.complete(draft, UncleanErasures.complete(draft, ruled));
+        Decision decision = RetiredRetractions.complete(draft, ErasureElections.complete(draft, ruled));
         return LifetimeRecording.complete(
                 draft, command, TierRules.complete(draft, RetractionChanges.enforce(draft, decision)));
     }

@@ -23,6 +23,8 @@ final class ErasureRecording {
     private static final int COPIES_MAX = 64;
 
     private static final String FURTHER_COPIES = "others";
+    private static final String AFTER_REPLICAS =
+            "it confirms after the replicas, from which a resync could copy records that the search has not seen";
 
     private ErasureRecording() {}
 
@@ -70,10 +72,18 @@ final class ErasureRecording {
             return with(row, known.toBuilder().setDismissed(true).setGone(given.getGone()));
         }
         // No copy can confirm an erasure that is yet to be made.
-        long untilMs = Math.max(Math.min(given.getErasedUntilMs(), lastMs), known.getErasedUntilMs());
+        ErasedCopy.Builder report = given.toBuilder().setErasedUntilMs(Math.min(given.getErasedUntilMs(), lastMs));
+        long endedUntilMs = given.getName().startsWith(ErasedCopies.STANDBY)
+                ? ErasedCopies.named(row, ErasedCopies.REPLICAS).getErasedUntilMs()
+                : given.getExposedUntilMs();
+        erasures.stream()
+                .filter(ErasedCopies::isExposed)
+                .filter(erasure -> erasure.getTimeMs() > Math.max(endedUntilMs, known.getErasedUntilMs()))
+                .forEach(erasure -> withhold(report, erasure));
+        long untilMs = Math.max(report.getErasedUntilMs(), known.getErasedUntilMs());
         return with(
                 row,
-                given.toBuilder()
+                report.clearExposedUntilMs()
                         .clearGone()
                         .setDismissedUntilMs(known.getDismissedUntilMs())
                         .setErasedUntilMs(untilMs)
@@ -127,6 +137,25 @@ final class ErasureRecording {
         lowered.getCopiesBuilderList().forEach(copy -> reopen(copy, timeMs));
         if (!lowered.build().equals(row)) {
             cluster.put(BackupCommands.TABLE, lowered.build());
+        }
+    }
+
+    /** The topic's repositories and standbys may now get records that the search has not seen. */
+    static void onExposure(ClusterDraft cluster, UUID topicId, Retraction erasure) {
+        BackupStatus row = cluster.rows(BackupCommands.TABLE).get(topicId);
+        if (row != null) {
+            BackupStatus.Builder lowered = row.toBuilder();
+            lowered.getCopiesBuilderList().forEach(copy -> withhold(copy, erasure));
+            cluster.put(BackupCommands.TABLE, lowered.build());
+        }
+    }
+
+    private static void withhold(ErasedCopy.Builder copy, Retraction exposed) {
+        boolean isStandby = copy.getName().startsWith(ErasedCopies.STANDBY);
+        if ((isStandby || copy.getName().startsWith(ErasedCopies.BACKUP))
+                && copy.getErasedUntilMs() >= exposed.getTimeMs()) {
+            copy.setErasedUntilMs(exposed.getTimeMs() - 1)
+                    .setReason(isStandby ? AFTER_REPLICAS : ErasedCopies.searchAgain(exposed));
         }
     }
 

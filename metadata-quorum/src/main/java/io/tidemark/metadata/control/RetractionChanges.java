@@ -117,7 +117,7 @@ final class RetractionChanges {
             case RETRACTION_CHANGE_COPY ->
                 stored != null && stored.getVersion() >= given.getVersion()
                         ? null
-                        : put(RetractedSpans.withoutEpochs(given));
+                        : put(ErasureElections.copied(RetractedSpans.withoutEpochs(given)));
             case RETRACTION_CHANGE_COPY_PARTS -> put(RetractionParts.apply(stored, given));
             case RETRACTION_CHANGE_FORGET -> forget(stored);
             default -> "the kind of change is missing or unknown";
@@ -155,7 +155,7 @@ final class RetractionChanges {
         long earliestMs = given.getErased() ? Erasures.lastMs(Erasures.of(cluster.before(), topic.topicId())) + 1 : 0;
         Retraction.Builder row = Retraction.newBuilder();
         if (given.getErased() && given.hasSearch()) {
-            row.setSearch(UncleanErasures.withLaterElections(topic, given.getSearch()));
+            row.setSearch(ErasureElections.withLaterElections(topic, given.getSearch()));
         }
         return put(row.setErased(given.getErased())
                 .setWholeKeys(given.getErased() && given.getWholeKeys() && (isCompacted || wasCompacted(topic, given)))

@@ -2,8 +2,10 @@
 package io.tidemark.backup.catalog;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.tidemark.v1.Exposure;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -65,14 +67,26 @@ public final class StoredRetractions {
     }
 
     private static boolean isSame(Retraction row, Retraction known) {
-        return row.equals(known) || withoutUnseen(row).equals(known);
+        return row.equals(known)
+                || withEndedExposure(row).equals(known)
+                || withoutUnseen(row).equals(known);
+    }
+
+    /** An erasure in the form for a backup that has committed all that it had read before the replicas confirmed it. */
+    public static Retraction withEndedExposure(Retraction row) {
+        return ErasedCopies.isExposed(row)
+                ? row.toBuilder()
+                        .setSearch(row.getSearch().toBuilder().setExposure(Exposure.EXPOSURE_ENDED))
+                        .build()
+                : row;
     }
 
     /** An erasure in the form for a copy that was made after the replicas had lost the records that its search has not seen. */
     public static Retraction withoutUnseen(Retraction row) {
         return row.hasSearch()
                 ? row.toBuilder()
-                        .setSearch(row.getSearch().toBuilder().clearPartitions())
+                        .setSearch(
+                                withEndedExposure(row).getSearch().toBuilder().clearPartitions())
                         .build()
                 : row;
     }

@@ -30,14 +30,8 @@ import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-/**
- * Removes erased records from the chunks that a prune keeps. An empty object under {@code erased/} says that no pack has those of an
- * erasure any more, which saves later prunes the search. Another one says that its selection was applied here.
- */
+/** Removes erased records from the chunks that a prune keeps, and notes that in {@link ErasureMarks}. */
 final class ChunkErasure {
-    private static final String FINISHED = "erased/";
-    private static final String SEARCHED = FINISHED + "searched-";
-
     private final Repository snapshot;
     private final Prune.Selector selector;
     private final Map<Integer, Wanted> byTimeline = new HashMap<>();
@@ -46,6 +40,7 @@ final class ChunkErasure {
 
     private final Map<UUID, String> unfinished = new HashMap<>();
     private final Map<UUID, Long> lastErasureMs = new TreeMap<>();
+    private final Map<UUID, Long> lastExposedMs = new HashMap<>();
     private final Map<String, Boolean> changedPacks = new HashMap<>();
     private final boolean hasUncommitted;
     private boolean hasUnreadable;
@@ -69,7 +64,7 @@ final class ChunkErasure {
             erasures.put(topic.id(), rows);
         }
         if (erasures.values().stream().anyMatch(rows -> !rows.isEmpty())) {
-            snapshot.storage().store().forEach(FINISHED, object -> finished.add(object.key()));
+            snapshot.storage().store().forEach(ErasureMarks.PREFIX, object -> finished.add(object.key()));
         }
         topics.forEach(
                 topic -> add(topic, catalog.timelines(topic), erasures.getOrDefault(topic.id(), List.of()), finished));
@@ -88,10 +83,6 @@ final class ChunkErasure {
         this.hasUncommitted = mayHoldUnseen || (isAheadOfBackup && new Sweep(snapshot).hasUncommittedPacks());
     }
 
-    static String searchedKey(UUID topicId, String erasureId) {
-        return SEARCHED + topicId + "-" + erasureId;
-    }
-
     private void add(TopicHistory topic, List<Timeline> timelines, List<Retraction> rows, Set<String> finished) {
         Map<Integer, Timeline> latest = new HashMap<>();
         timelines.forEach(timeline -> latest.put(timeline.partition(), timeline));
@@ -99,14 +90,17 @@ final class ChunkErasure {
                 .filter(timeline ->
                         selector.searches(topic, timeline, timeline.equals(latest.get(timeline.partition()))))
                 .toList();
-        boolean isEarly = mayReadUnseen(topic, latest, rows);
-        if (!searched.isEmpty() && !selector.erasureId().isEmpty() && !isEarly) {
-            finishing.add(searchedKey(topic.id(), selector.erasureId()));
+        ErasureMarks marks = new ErasureMarks(topic, rows);
+        if (!searched.isEmpty() && !selector.erasureId().isEmpty() && !marks.isEarly(selector.erasureId())) {
+            finishing.add(marks.searched(selector.erasureId()));
         }
         List<Retraction> due = new ArrayList<>();
         for (Retraction row : rows) {
             lastErasureMs.merge(topic.id(), row.getTimeMs(), Math::max);
-            String key = FINISHED + topic.id() + "-" + row.getId();
+            if (ErasedCopies.isExposed(row)) {
+                lastExposedMs.merge(topic.id(), row.getTimeMs(), Math::max);
+            }
+            String key = marks.finished(row);
             if (finished.contains(key)) {
                 continue;
             }
@@ -116,14 +110,15 @@ final class ChunkErasure {
                 Timeline timeline = latest.get(span.getPartition());
                 return timeline != null && timeline.endOffset() >= span.getEndOffset();
             });
-            String searchedKey = searchedKey(topic.id(), RetractedSpans.idOf(row));
-            if (!finished.contains(searchedKey)
+            String searchedKey = marks.searched(RetractedSpans.idOf(row));
+            if (marks.isEarly(RetractedSpans.idOf(row))) {
+                unfinished.put(topic.id(), ErasedCopies.searchAgain(row));
+            } else if (!finished.contains(searchedKey)
                     && !finishing.contains(searchedKey)
                     && mayHaveUnseen(topic, timelines, row)) {
                 unfinished.put(
                         topic.id(),
-                        "it may have matching records that the cluster had deleted; "
-                                + (isEarly ? "let the backup catch up, and then " : "") + ErasedCopies.repeat(row)
+                        "it may have matching records that the cluster had deleted; " + ErasedCopies.repeat(row)
                                 + " and this repository as --repo");
             } else if (hasAll || !topic.isActive()) {
                 finishing.add(key);
@@ -138,19 +133,6 @@ final class ChunkErasure {
                         byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), false)));
         searched.forEach(
                 timeline -> byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), true)));
-    }
-
-    /** A standby can still have records that the searched log had deleted, and its backup reads them unless it is past their offsets. */
-    private static boolean mayReadUnseen(TopicHistory topic, Map<Integer, Timeline> latest, List<Retraction> rows) {
-        return topic.isActive()
-                && Boolean.TRUE.equals(topic.latest().settings().mirror())
-                && rows.stream()
-                        .flatMap(row -> row.getSearch().getPartitionsList().stream())
-                        .anyMatch(log -> {
-                            Timeline timeline = latest.get(log.getPartition());
-                            return Math.max(log.getStartOffset(), log.getCompactedEndOffset())
-                                    > (timeline == null ? 0 : timeline.endOffset());
-                        });
     }
 
     /** False only if every record here was in the log that the erasure has searched. */
@@ -286,7 +268,9 @@ final class ChunkErasure {
             String reason = unfinished.containsKey(topicId)
                     ? unfinished.getOrDefault(topicId, "")
                     : isActive() && !obstacle.isEmpty() ? obstacle : hasDeleted ? ErasedCopies.VERSIONS : "";
-            erased.put(topicId, new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason));
+            erased.put(
+                    topicId,
+                    new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason, lastExposedMs.getOrDefault(topicId, 0L)));
         });
         return new Prune.Outcome(whole, erased, records, obstacle);
     }

@@ -59,8 +59,9 @@ public final class Prune {
      *
      * @param untilMs it has no bytes of those that were made up to this time
      * @param reason why it cannot confirm the last one; empty if it does
+     * @param exposedUntilMs the time of the last one whose exposure it knows
      */
-    public record Erased(long untilMs, String reason) {}
+    public record Erased(long untilMs, String reason, long exposedUntilMs) {}
 
     /**
      * A prune's result, and the state of the erasures by topic id.

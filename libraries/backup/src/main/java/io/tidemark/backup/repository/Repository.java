@@ -8,6 +8,7 @@ import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.format.ChunkDecoder;
 import io.tidemark.backup.format.Index;
@@ -257,9 +258,10 @@ public final class Repository {
 
     /** Whether a prune has applied the selection of an erasure to a topic. */
     public boolean wasSearched(UUID topicId, String erasureId) {
-        return storage()
-                .store()
-                .find(ChunkErasure.searchedKey(topicId, erasureId))
+        return storedCatalog()
+                .topic(topicId)
+                .map(topic -> new ErasureMarks(topic, new StoredRetractions(topic).erasures()))
+                .flatMap(marks -> storage.store().find(marks.searched(erasureId)))
                 .isPresent();
     }
 

@@ -25,6 +25,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicState;
 import io.tidemark.warning.WarningCode;
+import io.tidemark.wire.ErasedCopies;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -269,26 +270,32 @@ final class BackupLoop implements AutoCloseable {
         listAndCommit();
     }
 
-    /** A topic that is first read after its replicas have confirmed an erasure has no record that the search has missed. */
+    /**
+     * Once its replicas have confirmed an erasure, no read returns a record that the search has missed. A topic that is first read after
+     * that has none.
+     */
     private List<Retraction> retractions() {
         List<Retraction> rows = source.retractions();
         Predicate<Retraction> isOfNewTopic = row -> row.getSearch().getPartitionsCount() > 0
                 && capture.catalog().topic(TopicIds.of(row.getTopicId())).isEmpty();
-        Map<UUID, Long> untilMs = rows.stream().anyMatch(isOfNewTopic) ? source.erasedUntilMs() : Map.of();
+        Map<UUID, Long> untilMs =
+                rows.stream().anyMatch(isOfNewTopic.or(ErasedCopies::isExposed)) ? source.erasedUntilMs() : Map.of();
         return rows.stream()
-                .map(row -> isOfNewTopic.test(row)
-                                && row.getTimeMs() <= untilMs.getOrDefault(TopicIds.of(row.getTopicId()), 0L)
-                        ? StoredRetractions.withoutUnseen(row)
-                        : row)
+                .map(row -> row.getTimeMs() > untilMs.getOrDefault(TopicIds.of(row.getTopicId()), 0L)
+                        ? row
+                        : isOfNewTopic.test(row)
+                                ? StoredRetractions.withoutUnseen(row)
+                                : StoredRetractions.withEndedExposure(row))
                 .toList();
     }
 
-    /** A search of the repository relies on the commit that stores an erasure to have all that was read before. */
+    /** A search of the repository relies on the commit that stores an erasure, or the end of its exposure, to have all earlier reads. */
     private boolean hasNewErasure(List<Retraction> rows) {
         Set<String> known = listedErasures;
         listedErasures = rows.stream()
                 .filter(Retraction::getErased)
-                .map(row -> TopicIds.of(row.getTopicId()) + "/" + row.getId())
+                .map(row -> TopicIds.of(row.getTopicId()) + "/" + row.getId() + "/"
+                        + row.getSearch().getExposure())
                 .collect(Collectors.toSet());
         return !known.containsAll(listedErasures);
     }
