@@ -44,6 +44,11 @@ public final class ErasedCopies {
             "the store keeps the deleted objects as versions or soft-deleted, or refuses to"
                     + " list those; dismiss it once they have expired";
 
+    /** How a repository loses the records of a topic that no longer exists, and that no erasure can therefore name. */
+    public static final String WITHOUT_TOPIC =
+            "prune each repository beyond the topic's deletion, or restore it and repeat"
+                    + " the erasure in that topic with --repeat and --repo";
+
     public static final int REASON_MAX_CHARS = 500;
 
     private ErasedCopies() {}

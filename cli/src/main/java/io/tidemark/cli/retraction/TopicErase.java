@@ -55,7 +55,7 @@ public final class TopicErase implements Callable<Integer> {
             names = "--repeat",
             paramLabel = "ID.CHECK",
             description =
-                    "Search another copy for this erasure, as its command printed it. The selection must be the same.")
+                    "Search another copy for this erasure, as its command printed it. The selection must be the same, and leaves out later records.")
     private @Nullable String repeated;
 
     @Option(
@@ -113,14 +113,13 @@ public final class TopicErase implements Callable<Integer> {
                 ObjectStore store = backup == null ? null : backup.openStore()) {
             Repository repository =
                     backup == null || store == null ? null : Repository.open(store, backup.passphrase());
-            return run(
-                    selection,
-                    new ErasurePlan(
-                            target, options.scope(selection, target.topics()), reason, repository, repeated, names));
+            return run(new ErasurePlan(
+                    target, options.scope(selection, target.topics()), reason, repository, repeated, names));
         }
     }
 
-    private int run(Selection selection, ErasurePlan plan) {
+    private int run(ErasurePlan plan) {
+        Selection selection = plan.selection();
         Terminal terminal = session.terminal();
         if (!output.isJson()) {
             PlanText.printErasure(terminal, selection, plan.findings());

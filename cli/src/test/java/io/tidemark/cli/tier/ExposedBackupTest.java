@@ -44,6 +44,13 @@ class ExposedBackupTest {
         }
     }
 
+    /** The other replica leads afterwards. */
+    private static void restart(Site site, int replica) {
+        site.cluster.stop(replica);
+        site.cluster.start(replica);
+        Site.eventually(() -> assertThat(partition(site).getIsrCount()).isEqualTo(2));
+    }
+
     private static void awaitCleanReplicas(Site site) {
         Site.eventually(() -> assertThat(site.run("topic erasures t").out()).containsPattern("replicas +clean"));
     }
@@ -90,6 +97,31 @@ class ExposedBackupTest {
             site.run(0, repeat);
             site.run(0, WAIT);
             assertThat(SECRET.filesUnder(repository)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aSearchWhileTheBackupLeavesTheTopicOutDoesNotCount() {
+        try (Site site = new Site(null, EmbeddedCluster.builder().nodes(3))) {
+            String id = eraseWhileAFollowerHasAnOlderValue(site);
+            int leader = partition(site).getReplicas(0);
+            int follower = partition(site).getReplicas(1);
+            restart(site, leader);
+            restart(site, follower);
+            site.run(0, "topic create other --partitions 1");
+            site.run(0, "backup run --topic other" + repo());
+            site.run("topic erase t --header leak=4111 --repeat " + id + repo() + YES);
+            restart(site, leader);
+            site.run(0, BACKUP + repo());
+            site.run(0, "topic alter t --set min.compaction.lag.ms=0 --yes");
+            awaitCleanReplicas(site);
+
+            site.run(0, BACKUP + repo());
+            site.run(PRUNE + repo());
+
+            assertThat(SECRET.filesUnder(repository)).isNotEmpty();
+            assertThat(site.run(3, "topic erasures t")).containsPattern(NEEDS_SEARCH);
         }
     }
 

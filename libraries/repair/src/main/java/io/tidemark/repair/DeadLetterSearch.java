@@ -32,7 +32,7 @@ final class DeadLetterSearch {
     /** By partition number, the topics whose letters the content selects. */
     private final Map<String, Set<ByteString>> searched = new HashMap<>();
 
-    private final Content content;
+    private final Selection selection;
     private final TopicNames names;
     private final Set<ByteString> topicIds;
     private final Map<String, ByteString> idsByName = new HashMap<>();
@@ -46,7 +46,7 @@ final class DeadLetterSearch {
      * @param groupTopics the dead-letter topics that groups name
      */
     DeadLetterSearch(List<Retraction> rows, Scope scope, TopicNames names, Set<String> groupTopics) {
-        this.content = scope.selection().content();
+        this.selection = scope.selection();
         this.names = names;
         this.topicIds = scope.topicIds();
         this.groupTopics = groupTopics;
@@ -135,8 +135,10 @@ final class DeadLetterSearch {
             }
             String partition = origin.getOrDefault("partition", "");
             long offset = Long.parseLong(text);
+            boolean isSelected = arrivalMs <= selection.arrivedUntilMs()
+                    && selection.content().matches(record);
             Set<ByteString> matching =
-                    new HashSet<>(content.matches(record) ? searched.getOrDefault(partition, Set.of()) : Set.of());
+                    new HashSet<>(isSelected ? searched.getOrDefault(partition, Set.of()) : Set.of());
             erased.getOrDefault(partition, List.of()).stream()
                     .filter(span -> span.offsets.has(offset))
                     .forEach(span -> matching.add(span.topicId));

@@ -108,7 +108,8 @@ public final class ErasurePlan {
                 isOnePartition ? Set.of(named.partitions().get(0).partition()) : Set.of();
         List<Retraction> earlier = repeated == null ? List.of() : repeated.rows(target.admin);
         this.erasedIn = earlier.stream().map(Retraction::getTopicId).collect(Collectors.toSet());
-        this.scope = withRelated(named);
+        this.scope = withRelated(
+                named, earlier.stream().mapToLong(Retraction::getTimeMs).min().orElse(Long.MAX_VALUE));
         // The search can take long, so a refusal of the topics or the user comes first.
         requireAllowed(earlier);
         this.names = new TopicNames(topics, target.admin.listTopicLifetimes(0).getTopicsList(), formerNames);
@@ -180,7 +181,7 @@ public final class ErasurePlan {
         return topics.stream().filter(topic -> ids.contains(topic.getTopicId())).toList();
     }
 
-    private Scope withRelated(Scope named) {
+    private Scope withRelated(Scope named, long arrivedUntilMs) {
         List<TransferPartition> partitions = new ArrayList<>(named.partitions());
         RelatedTopics related = new RelatedTopics(topics);
         List<ByteString> links = chosen(named).stream()
@@ -196,7 +197,7 @@ public final class ErasurePlan {
                 unsearched.add("topic " + topic.getName() + " " + ErasureProof.unsearched(topic, erasureId));
             }
         }
-        return new Scope(partitions, named.selection(), true);
+        return new Scope(partitions, named.selection().arrivedUntil(arrivedUntilMs), true);
     }
 
     private Retraction empty(ByteString topicId, String rowId) {
@@ -358,6 +359,11 @@ public final class ErasurePlan {
             unsearched.add("a backup may have matching records that the cluster has deleted; repeat the command with"
                     + " --repo for each repository, and with --repeat");
         }
+    }
+
+    /** What it erases, which for a repetition ends at the time of the first erasure. */
+    public Selection selection() {
+        return scope.selection();
     }
 
     /** What the selection matches in the cluster. */

@@ -21,6 +21,7 @@ import org.roaringbitmap.longlong.Roaring64NavigableMap;
  * @param producerIds empty for all; -1 stands for writes without idempotence
  * @param skipped records that are not selected after all
  * @param searchedEnds where the search for keys has ended in compacted partitions. A later record would be hidden, but not reverted.
+ * @param arrivedUntilMs a repeated erasure leaves out the records that have arrived after the first
  * @param offsets those that the content lists and that are skipped; {@link #in} sets them
  */
 public record Selection(
@@ -32,17 +33,19 @@ public record Selection(
         Content content,
         ListedRecords skipped,
         Map<TopicPartition, Long> searchedEnds,
+        long arrivedUntilMs,
         LongPredicate offsets) {
     private static final long OPEN = Long.MAX_VALUE;
     private static final ListedRecords NONE = new ListedRecords();
     private static final LongPredicate ANY_OFFSET = Selection::isOffset;
 
     public static Selection ofTimes(long fromMs, long toMs, Set<Long> producerIds) {
-        return new Selection(fromMs, toMs, 0, OPEN, producerIds, Content.ANY, NONE, Map.of(), ANY_OFFSET);
+        return new Selection(fromMs, toMs, 0, OPEN, producerIds, Content.ANY, NONE, Map.of(), OPEN, ANY_OFFSET);
     }
 
     public static Selection ofOffsets(long startOffset, long endOffset, Set<Long> producerIds) {
-        return new Selection(0, OPEN, startOffset, endOffset, producerIds, Content.ANY, NONE, Map.of(), ANY_OFFSET);
+        return new Selection(
+                0, OPEN, startOffset, endOffset, producerIds, Content.ANY, NONE, Map.of(), OPEN, ANY_OFFSET);
     }
 
     /** At any time and offset. */
@@ -52,11 +55,27 @@ public record Selection(
 
     /** Only its records with this content. */
     public Selection with(Content wanted) {
-        return new Selection(fromMs, toMs, startOffset, endOffset, producerIds, wanted, skipped, searchedEnds, offsets);
+        return new Selection(
+                fromMs,
+                toMs,
+                startOffset,
+                endOffset,
+                producerIds,
+                wanted,
+                skipped,
+                searchedEnds,
+                arrivedUntilMs,
+                offsets);
+    }
+
+    Selection arrivedUntil(long timeMs) {
+        return new Selection(
+                fromMs, toMs, startOffset, endOffset, producerIds, content, skipped, searchedEnds, timeMs, offsets);
     }
 
     Selection without(ListedRecords records, Map<TopicPartition, Long> ends) {
-        return new Selection(fromMs, toMs, startOffset, endOffset, producerIds, content, records, ends, offsets);
+        return new Selection(
+                fromMs, toMs, startOffset, endOffset, producerIds, content, records, ends, arrivedUntilMs, offsets);
     }
 
     /** The selection in one partition. Only such a one can judge records. */
@@ -74,6 +93,7 @@ public record Selection(
                     content,
                     skipped,
                     searchedEnds,
+                    arrivedUntilMs,
                     offset -> offset < searchedEnd && (left.isEmpty() || !left.contains(offset)));
         }
         Roaring64NavigableMap own = listed.of(partition.byName());
@@ -88,6 +108,7 @@ public record Selection(
                 content,
                 skipped,
                 searchedEnds,
+                arrivedUntilMs,
                 offset -> offset < searchedEnd && own.contains(offset) && !left.contains(offset));
     }
 
@@ -108,7 +129,22 @@ public record Selection(
     }
 
     boolean selects(LogBatch batch, RecordView record) {
-        return selects(batch) && hasOffset(record.offset()) && content.matches(record);
+        return selects(batch) && hasOffset(record.offset()) && hasContent(batch, record);
+    }
+
+    /** A revert's record is as old as the write that it repeats. */
+    private boolean hasContent(LogBatch batch, RecordView record) {
+        return content.matches(record) && (hasArrived(batch) || repeatsEarlierWrite(batch, record));
+    }
+
+    /** An import may have raised an approximate time. */
+    private boolean hasArrived(LogBatch batch) {
+        return batch.arrivalMs() <= arrivedUntilMs || !batch.isExact();
+    }
+
+    private boolean repeatsEarlierWrite(LogBatch batch, RecordView record) {
+        long writtenMs = RevertMark.of(batch, record).origin().timeMs();
+        return writtenMs >= 0 && writtenMs <= arrivedUntilMs;
     }
 
     /** The batch's selected offsets, in order. */
@@ -120,7 +156,7 @@ public record Selection(
     private long[] matching(LogBatch batch) {
         LongStream all = content.readsRecords()
                 ? StreamSupport.stream(batch.records().spliterator(), false)
-                        .filter(content::matches)
+                        .filter(record -> hasContent(batch, record))
                         .mapToLong(RecordView::offset)
                 : batch.offsets(startOffset, endOffset);
         return all.filter(this::hasOffset).toArray();
@@ -140,6 +176,7 @@ public record Selection(
                 && batch.baseOffset() < endOffset
                 && batch.endOffset() > startOffset
                 && hasTime(batch)
+                && (hasArrived(batch) || content.readsRecords())
                 && hasProducer(batch.producerId());
     }
 
@@ -191,6 +228,9 @@ public record Selection(
             parts.add("from " + Times.format(fromMs) + " to " + Times.format(toMs));
         } else if (endOffset != OPEN) {
             parts.add("at offsets " + startOffset + "-" + (endOffset - 1));
+        }
+        if (arrivedUntilMs != OPEN) {
+            parts.add("that arrived until " + Times.format(arrivedUntilMs));
         }
         return String.join(" ", parts);
     }

@@ -14,6 +14,7 @@ import io.tidemark.backup.catalog.TopicIds;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.Exposure;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SearchedPartition;
 import io.tidemark.wire.ErasedCopies;
@@ -40,7 +41,7 @@ final class ChunkErasure {
 
     private final Map<UUID, String> unfinished = new HashMap<>();
     private final Map<UUID, Long> lastErasureMs = new TreeMap<>();
-    private final Map<UUID, Long> lastExposedMs = new HashMap<>();
+    private final Map<UUID, Long> lastEndedMs = new HashMap<>();
     private final Map<String, Boolean> changedPacks = new HashMap<>();
     private final boolean hasUncommitted;
     private boolean hasUnreadable;
@@ -97,8 +98,8 @@ final class ChunkErasure {
         List<Retraction> due = new ArrayList<>();
         for (Retraction row : rows) {
             lastErasureMs.merge(topic.id(), row.getTimeMs(), Math::max);
-            if (ErasedCopies.isExposed(row)) {
-                lastExposedMs.merge(topic.id(), row.getTimeMs(), Math::max);
+            if (row.getSearch().getExposure() == Exposure.EXPOSURE_ENDED) {
+                lastEndedMs.merge(topic.id(), row.getTimeMs(), Math::max);
             }
             String key = marks.finished(row);
             if (finished.contains(key)) {
@@ -116,10 +117,7 @@ final class ChunkErasure {
             } else if (!finished.contains(searchedKey)
                     && !finishing.contains(searchedKey)
                     && mayHaveUnseen(topic, timelines, row)) {
-                unfinished.put(
-                        topic.id(),
-                        "it may have matching records that the cluster had deleted; " + ErasedCopies.repeat(row)
-                                + " and this repository as --repo");
+                unfinished.put(topic.id(), searchAdvice(topic, row));
             } else if (hasAll || !topic.isActive()) {
                 finishing.add(key);
             } else {
@@ -133,6 +131,14 @@ final class ChunkErasure {
                         byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), false)));
         searched.forEach(
                 timeline -> byTimeline.put(timeline.id(), new Wanted(timeline, new ErasedSpans(timeline, due), true)));
+    }
+
+    private static String searchAdvice(TopicHistory topic, Retraction row) {
+        return topic.latest().deleted()
+                ? "its deleted topic " + topic.name() + " may have records of erasure " + RetractedSpans.idOf(row)
+                        + "; " + ErasedCopies.WITHOUT_TOPIC
+                : "it may have matching records that the cluster had deleted; " + ErasedCopies.repeat(row)
+                        + " and this repository as --repo";
     }
 
     /** False only if every record here was in the log that the erasure has searched. */
@@ -270,7 +276,7 @@ final class ChunkErasure {
                     : isActive() && !obstacle.isEmpty() ? obstacle : hasDeleted ? ErasedCopies.VERSIONS : "";
             erased.put(
                     topicId,
-                    new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason, lastExposedMs.getOrDefault(topicId, 0L)));
+                    new Prune.Erased(reason.isEmpty() ? lastMs : 0, reason, lastEndedMs.getOrDefault(topicId, 0L)));
         });
         return new Prune.Outcome(whole, erased, records, obstacle);
     }

@@ -59,7 +59,7 @@ public final class Prune {
      *
      * @param untilMs it has no bytes of those that were made up to this time
      * @param reason why it cannot confirm the last one; empty if it does
-     * @param exposedUntilMs the time of the last one whose exposure it knows
+     * @param exposedUntilMs the time of the last one whose exposure has ended in it
      */
     public record Erased(long untilMs, String reason, long exposedUntilMs) {}
 

@@ -9,6 +9,7 @@ import io.tidemark.v1.PurgedCopy;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.ErasureCoverage;
 import io.tidemark.wire.RelatedTopics;
@@ -107,6 +108,9 @@ public final class ErasureProof {
 
     /** What follows the name of a copy that an erasure has not searched. */
     public static String unsearched(TopicDescription copy, String erasureId) {
+        if (copy.getStatus().getState() == TopicState.TOPIC_STATE_RESTORING) {
+            return "is an unfinished restore that may have the records; repeat its command to finish it, or purge it";
+        }
         return "is a copy that may have the records; "
                 + (TopicStates.isCopy(copy.getStatus().getState())
                         ? "it takes its erasures from its original, so erase them there, and then run"
@@ -261,8 +265,8 @@ public final class ErasureProof {
             return List.of(new Copy(
                     PURGED,
                     PENDING,
-                    "the topic was purged before every copy had confirmed; prune its backups, delete it on standbys, and"
-                            + " dismiss this"));
+                    "the topic was purged before every copy had confirmed; purge it on standbys, "
+                            + ErasedCopies.WITHOUT_TOPIC + ", and only then dismiss this"));
         } else if (!live.containsKey(row.getTopicId()) && !isDeleted(row)) {
             return List.of();
         }
@@ -284,8 +288,12 @@ public final class ErasureProof {
         return copies;
     }
 
-    private static String reason(Retraction row, ErasedCopy copy) {
-        if (!copy.getReason().isEmpty()) {
+    private String reason(Retraction row, ErasedCopy copy) {
+        if (isDeleted(row)
+                && (copy.getName().startsWith(ErasedCopies.BACKUP)
+                        || copy.getName().startsWith(ErasedCopies.STANDBY))) {
+            return "no copy can confirm for a deleted topic; run 'tidemark topic undelete'";
+        } else if (!copy.getReason().isEmpty()) {
             return copy.getReason();
         } else if (copy.getName().startsWith(ErasedCopies.SOURCE)) {
             return "the old source may have the records, and does not mirror this cluster yet; run 'tidemark mirror"

@@ -90,7 +90,7 @@ final class TopicCalls {
     }
 
     void alterTopics(List<TopicAlteration> alterations) {
-        String what = "alter topics";
+        String what = alterations.isEmpty() ? "read the latest metadata" : "alter topics";
         AlterTopicsRequest request =
                 AlterTopicsRequest.newBuilder().addAllTopics(alterations).build();
         AlterTopicsResponse response = ask(
