@@ -32,7 +32,7 @@ class ExposedBackupTest {
     private static final Header LEAK = new Header("leak", bytes("4111"));
 
     @TempDir
-    Path repository;
+    Path repository = Path.of("");
 
     private String repo() {
         return " --repo " + repository;

@@ -17,7 +17,7 @@ class RepeatedErasureTest {
     private static final MarkerSearch SECRET = new MarkerSearch("v-secret");
 
     @TempDir
-    Path repository;
+    Path repository = Path.of("");
 
     private String repo() {
         return " --repo " + repository;

@@ -17,6 +17,7 @@ import io.tidemark.v1.SearchedPartition;
 import io.tidemark.wire.ErasedCopies;
 import io.tidemark.wire.RetractedSpans;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class ErasureElectionsTest {
@@ -66,7 +67,8 @@ class ErasureElectionsTest {
     }
 
     private void confirmReplicas() {
-        long layout = Erasures.layout(cluster.image.topics().get(TestCluster.TOPIC), List.of(erasure()));
+        long layout = Erasures.layout(
+                Objects.requireNonNull(cluster.image.topics().get(TestCluster.TOPIC)), List.of(erasure()));
         cluster.image
                 .brokers()
                 .keySet()
@@ -76,7 +78,8 @@ class ErasureElectionsTest {
     }
 
     private ErasedCopy copy(String name) {
-        return ErasedCopies.named(cluster.image.rows(BackupCommands.TABLE).get(TestCluster.TOPIC), name);
+        return ErasedCopies.named(
+                Objects.requireNonNull(cluster.image.rows(BackupCommands.TABLE).get(TestCluster.TOPIC)), name);
     }
 
     private boolean isRepositoryClean() {
