@@ -108,7 +108,7 @@ final class TierCommits {
                 && cluster.before().featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT) {
             return leave(cluster, partition, row, change);
         }
-        if (change.hasContent() && isOutdated(row, change)) {
+        if (change.hasContent() ? isOutdated(row, change) : isLateOpening(cluster, row, change)) {
             return ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
         }
         if (change.hasContent() && !continues(row, change)) {
@@ -170,6 +170,13 @@ final class TierCommits {
         return row.getClosed()
                 || row.getVersion() != change.getExpectedVersion()
                 || row.getContent().getEndOffset() != change.getExpectedEndOffset();
+    }
+
+    /** While tiering was off, the replicas may have deleted records beyond the log end in an earlier request. */
+    private static boolean isLateOpening(ClusterDraft cluster, TierRecord row, TierChange change) {
+        return row.getClosed()
+                && row.getVersion() != change.getExpectedVersion()
+                && cluster.before().featureLevel() >= FeatureLevel.FENCED_TIER_OPENING;
     }
 
     /** Whether the new content has every record of the old. A recovered root may have a later start. */

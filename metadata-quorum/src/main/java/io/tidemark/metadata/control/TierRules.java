@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tiers;
 import io.tidemark.metadata.image.TopicImage;
@@ -14,9 +15,11 @@ import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.util.Collection;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the outcome of any command against the rules of tiered topics, and adjusts their rows in the same entry. */
@@ -92,7 +95,7 @@ final class TierRules {
             return "it is a mount of another cluster's tier, so it stays tiered and read-only; delete it instead";
         }
         if (!configs.isEnabled() && old != null && Tiers.isEnabled(old)) {
-            return turnOff(configs, rows);
+            return turnOff(configs, before.featureLevel() < FeatureLevel.FENCED_TIER_OPENING ? rows : allRows(topic));
         }
         if (configs.isEnabled() && Tiers.id(after).isEmpty()) {
             return "tiered storage is not set up in this cluster; set remote.log.storage.url on every broker first";
@@ -105,6 +108,13 @@ final class TierRules {
             changes = next.equals(row) ? changes : changes.put(Tiers.TABLE, next);
         }
         return configs.isEnabled() ? problem(configs) : null;
+    }
+
+    /** A row that was never opened needs a new version too, because the request to open it may still arrive. */
+    private List<TierRecord> allRows(TopicImage topic) {
+        return IntStream.range(0, topic.partitions().size())
+                .mapToObj(number -> Tiers.row(after.rows(Tiers.TABLE), new PartitionKey(topic.topicId(), number)))
+                .toList();
     }
 
     private @Nullable String turnOff(TierConfigs configs, Collection<TierRecord> rows) {

@@ -161,6 +161,9 @@ public final class FeatureLevel {
     /** A broker registers its own limit on partitions. */
     public static final int PARTITION_LIMITS = 13;
 
+    /** A tier's row opens only for a leader that has seen tiering turned on the last time. */
+    public static final int FENCED_TIER_OPENING = 13;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 13;
 

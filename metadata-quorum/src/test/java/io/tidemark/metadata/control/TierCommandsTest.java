@@ -210,6 +210,40 @@ class TierCommandsTest {
         assertThat(row().getClosed()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRequestFromBeforeTieringWasLastTurnedOffOpensNoRow(boolean wasOpened) {
+        identify();
+        set(TOPIC, ON);
+        TierChange.Builder delayed = change().setStartOffset(13).setLogEndOffset(13);
+        if (wasOpened) {
+            commit(0, delayed);
+        }
+        set(TOPIC, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
+        set(TOPIC, ON);
+
+        assertThat(commit(0, delayed)).isEqualTo(ERROR_CODE_INVALID_UPDATE_VERSION);
+        assertThat(row().getClosed()).isTrue();
+
+        commit(0, change().setExpectedVersion(row().getVersion()).setLogEndOffset(52));
+        assertThat(row().getClosed()).isFalse();
+        assertThat(row().getLooseEndOffset()).isEqualTo(52);
+    }
+
+    @Test
+    void belowItsFeatureLevelARowOpensWithoutItsVersion() {
+        cluster.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.FENCED_TIER_OPENING - 1));
+        cluster.ok(new TierCommands.Identify(
+                TierIdentity.newBuilder().setTierId("first").build()));
+        set(TOPIC, ON);
+        commit(0, change());
+        set(TOPIC, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
+        set(TOPIC, ON);
+
+        assertThat(commit(0, change())).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertThat(row().getClosed()).isFalse();
+    }
+
     @Test
     void onlyTheLeaderOfTheCurrentEpochCommits() {
         open();

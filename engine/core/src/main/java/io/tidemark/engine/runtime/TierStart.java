@@ -99,6 +99,7 @@ final class TierStart {
                     .apply(TierChange.newBuilder())
                     .setStartOffset(start)
                     .setLogEndOffset(host.log().logEndOffset())
+                    .setExpectedVersion(row.getVersion())
                     .build();
             service.commits()
                     .submit(

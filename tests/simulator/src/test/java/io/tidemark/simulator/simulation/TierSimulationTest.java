@@ -42,6 +42,13 @@ class TierSimulationTest {
 
     @Tag("full")
     @Test
+    void aDelayedRequestToOpenTheTierDoesNotLowerTheLogStart() {
+        assertThat(TierSimulation.run(1029928990, false, true, false).violation())
+                .isNull();
+    }
+
+    @Tag("full")
+    @Test
     void theRestOfARootThatWasTakenInPartStaysUntilTheNextUpload() {
         RareCases.assertHandled("tier root taken in part", 103, seed -> TierSimulation.run(seed, false, true, false));
     }
