@@ -61,6 +61,11 @@ public final class ErasedCopies {
         return BACKUP + HexFormat.of().formatHex(locationId.toByteArray());
     }
 
+    /** Whether the name is that of a repository or a standby, which report their own progress. */
+    public static boolean isOutside(String name) {
+        return name.startsWith(BACKUP) || name.startsWith(STANDBY);
+    }
+
     /** The entry by which an operator vouches that a topic needs no search for the erasure. */
     public static String vouched(Retraction erasure) {
         return VOUCHED + RetractedSpans.idOf(erasure);

@@ -76,6 +76,15 @@ class ExposedBackupTest {
         return erase(site, "--header leak=4111" + repo());
     }
 
+    private void assertPendingAfterCompactionAndPrune(Site site) {
+        site.run(0, "topic alter t --set min.compaction.lag.ms=0 --yes");
+        awaitCleanReplicas(site);
+        site.run(0, BACKUP + repo());
+        site.run(PRUNE + repo());
+        assertThat(SECRET.filesUnder(repository)).isNotEmpty();
+        assertThat(site.run(3, "topic erasures t")).containsPattern(NEEDS_SEARCH);
+    }
+
     @Test
     @Tag("full")
     void aRepositoryNeedsALaterSearchIfAnotherReplicaHasLed() {
@@ -86,13 +95,8 @@ class ExposedBackupTest {
             site.cluster.stop(leader);
             site.run(0, BACKUP + repo());
             site.cluster.start(leader);
-            site.run(0, "topic alter t --set min.compaction.lag.ms=0 --yes");
-            awaitCleanReplicas(site);
 
-            site.run(0, BACKUP + repo());
-            site.run(PRUNE + repo());
-            assertThat(SECRET.filesUnder(repository)).isNotEmpty();
-            assertThat(site.run(3, "topic erasures t")).containsPattern(NEEDS_SEARCH);
+            assertPendingAfterCompactionAndPrune(site);
 
             site.run(0, repeat);
             site.run(0, WAIT);
@@ -114,14 +118,8 @@ class ExposedBackupTest {
             site.run("topic erase t --header leak=4111 --repeat " + id + repo() + YES);
             restart(site, leader);
             site.run(0, BACKUP + repo());
-            site.run(0, "topic alter t --set min.compaction.lag.ms=0 --yes");
-            awaitCleanReplicas(site);
 
-            site.run(0, BACKUP + repo());
-            site.run(PRUNE + repo());
-
-            assertThat(SECRET.filesUnder(repository)).isNotEmpty();
-            assertThat(site.run(3, "topic erasures t")).containsPattern(NEEDS_SEARCH);
+            assertPendingAfterCompactionAndPrune(site);
         }
     }
 

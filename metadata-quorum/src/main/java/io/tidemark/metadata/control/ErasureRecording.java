@@ -152,8 +152,7 @@ final class ErasureRecording {
 
     private static void withhold(ErasedCopy.Builder copy, Retraction exposed) {
         boolean isStandby = copy.getName().startsWith(ErasedCopies.STANDBY);
-        if ((isStandby || copy.getName().startsWith(ErasedCopies.BACKUP))
-                && copy.getErasedUntilMs() >= exposed.getTimeMs()) {
+        if (ErasedCopies.isOutside(copy.getName()) && copy.getErasedUntilMs() >= exposed.getTimeMs()) {
             copy.setErasedUntilMs(exposed.getTimeMs() - 1)
                     .setReason(isStandby ? AFTER_REPLICAS : ErasedCopies.searchAgain(exposed));
         }
@@ -247,9 +246,9 @@ final class ErasureRecording {
         List<ErasedCopy> all = new ArrayList<>(row.getCopiesList());
         boolean isKnown = all.removeIf(other -> other.getName().equals(copy.getName()))
                 || ErasedCopies.withReceipts(row).contains(copy.getName());
-        boolean isOutside = copy.getName().startsWith(ErasedCopies.STANDBY)
-                || copy.getName().startsWith(ErasedCopies.BACKUP);
-        if (!isKnown && isOutside && ErasedCopies.of(row).size() >= COPIES_MAX) {
+        if (!isKnown
+                && ErasedCopies.isOutside(copy.getName())
+                && ErasedCopies.of(row).size() >= COPIES_MAX) {
             return with(
                     row,
                     ErasedCopy.newBuilder()

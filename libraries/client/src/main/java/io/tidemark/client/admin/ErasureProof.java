@@ -289,9 +289,7 @@ public final class ErasureProof {
     }
 
     private String reason(Retraction row, ErasedCopy copy) {
-        if (isDeleted(row)
-                && (copy.getName().startsWith(ErasedCopies.BACKUP)
-                        || copy.getName().startsWith(ErasedCopies.STANDBY))) {
+        if (isDeleted(row) && ErasedCopies.isOutside(copy.getName())) {
             return "no copy can confirm for a deleted topic; run 'tidemark topic undelete'";
         } else if (!copy.getReason().isEmpty()) {
             return copy.getReason();

@@ -94,7 +94,7 @@ public final class BackupRequests {
                     ? name.equals(ErasedCopies.REPLICAS) || name.startsWith(ErasedCopies.STANDBY)
                     : copy.getDismissed()
                             ? !name.startsWith(ErasedCopies.BROKER) && !name.equals(ErasedCopies.REPLICAS)
-                            : name.startsWith(ErasedCopies.BACKUP) || name.startsWith(ErasedCopies.STANDBY);
+                            : ErasedCopies.isOutside(name);
             if (!isAllowed) {
                 throw RejectedRequestException.invalid(
                         "BROKERS_ONLY", "only brokers report on " + name + "; unregister one that will not return");
