@@ -3,6 +3,8 @@ package io.tidemark.cli.tier;
 
 import static io.tidemark.cli.tier.ErasureSteps.YES;
 import static io.tidemark.cli.tier.ErasureSteps.erase;
+import static io.tidemark.cli.tier.ErasureSteps.mirror;
+import static io.tidemark.cli.tier.ErasureSteps.standby;
 import static io.tidemark.cli.tier.ErasureSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,7 +49,60 @@ class RepeatedErasureTest {
             assertThat(SECRET.filesUnder(repository)).isEmpty();
             assertThat(site.run(0, "consume t")).contains("v-returned");
             assertThat(site.run(0, "consume t" + repo())).contains("v-returned");
-            assertThat(printed).contains("with key ann that arrived until");
+            assertThat(printed).contains("with key ann from before the erasure of");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStandbyKeepsTheLaterRecordsWhoseTimesItHasRaised() {
+        try (Site site = new Site(null);
+                Site standby = standby()) {
+            site.run(0, "topic create t --partitions 1");
+            write(site, "t", "ann", "v-secret");
+            write(site, "t", "bob", "v-kept");
+            mirror(site, standby);
+            standby.run(0, "backup run --topic t" + repo());
+            site.run(0, "topic trim t --before 1 --yes");
+            String id = erase(site, "--key ann");
+            Site.eventually(
+                    () -> assertThat(standby.run("topic erasures t").out()).containsPattern("replicas +clean"));
+            standby.run(0, "mirror pause dr");
+            write(site, "t", "ann", "v-returned");
+            // The backup makes the paused copy promise that it is complete until now.
+            standby.run(0, "backup run --topic t" + repo());
+            standby.run(0, "mirror resume dr");
+            Site.eventually(() -> assertThat(standby.run("consume t").out()).contains("v-returned"));
+            standby.run(0, "backup run --topic t" + repo());
+
+            standby.run(0, "topic erase t --key ann --repeat " + id + repo() + YES);
+
+            site.run(0, "topic erasures t --wait --timeout 40s");
+            assertThat(SECRET.filesUnder(repository)).isEmpty();
+            assertThat(standby.run(0, "consume t" + repo())).contains("v-returned");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRepeatThatFindsNothingStillReplacesASearchThatSawLess() {
+        try (Site site = new Site(null)) {
+            site.run(0, "topic create t --partitions 1");
+            write(site, "t", "bob", "v-kept");
+            write(site, "t", "ann", "v-secret");
+            site.run(0, "backup run --topic t" + repo());
+            site.run(0, "topic trim t --before 1 --yes");
+            String repeat = "topic erase t --key ann --repeat " + erase(site, "--key ann") + repo() + YES;
+            site.run(0, "topic delete t --purge");
+            site.run(0, "backup restore --topic t --yes" + repo());
+
+            site.run(repeat);
+
+            Site.eventually(() -> assertThat(site.run("topic erasures t").out())
+                    .doesNotContainPattern("(replicas|broker-\\S+) +pending"));
+            site.run(0, "backup run --topic t" + repo());
+            site.run(0, repeat);
+            assertThat(SECRET.filesUnder(repository)).isEmpty();
         }
     }
 

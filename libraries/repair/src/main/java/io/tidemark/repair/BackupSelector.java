@@ -3,6 +3,7 @@ package io.tidemark.repair;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.StoredRetractions;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicIds;
@@ -29,6 +30,7 @@ final class BackupSelector implements Prune.Selector {
     private final Set<String> names;
     private final Set<Integer> partitions;
     private final DeadLetterSearch letters;
+    private final Map<ByteString, Selection> byTopic = new HashMap<>();
     private final Map<Integer, Selection> byTimeline = new HashMap<>();
     private final Set<Integer> letterTimelines = new HashSet<>();
     private String erasureId = "";
@@ -84,9 +86,10 @@ final class BackupSelector implements Prune.Selector {
         if (!isChosen || !(partitions.isEmpty() || partitions.contains(timeline.partition()))) {
             return letterTimelines.contains(timeline.id());
         }
-        byTimeline.put(
-                timeline.id(),
-                scope.selection().in(new TransferPartition(topic.name(), topicId, timeline.partition())));
+        // Only the repository still has the rows of a purged topic.
+        Selection own = byTopic.computeIfAbsent(topicId, id -> scope.selection()
+                .until(scope.selection().cutoff().with(id, new StoredRetractions(topic).erasures())));
+        byTimeline.put(timeline.id(), own.in(new TransferPartition(topic.name(), topicId, timeline.partition())));
         return true;
     }
 

@@ -29,8 +29,8 @@ final class DeadLetterSearch {
     /** By partition number. */
     private final Map<String, List<Span>> erased = new HashMap<>();
 
-    /** By partition number, the topics whose letters the content selects. */
-    private final Map<String, Set<ByteString>> searched = new HashMap<>();
+    /** By partition number, the partitions whose letters the content selects. */
+    private final Map<String, List<TransferPartition>> searched = new HashMap<>();
 
     private final Selection selection;
     private final TopicNames names;
@@ -53,8 +53,8 @@ final class DeadLetterSearch {
         for (TransferPartition each : scope.partitions()) {
             idsByName.put(each.topic(), each.topicId());
             if (ErasurePlan.isByContentAlone(scope.selection())) {
-                searched.computeIfAbsent(String.valueOf(each.partition()), key -> new HashSet<>())
-                        .add(each.topicId());
+                searched.computeIfAbsent(String.valueOf(each.partition()), key -> new ArrayList<>())
+                        .add(each);
             }
         }
         for (Retraction row : rows) {
@@ -135,10 +135,12 @@ final class DeadLetterSearch {
             }
             String partition = origin.getOrDefault("partition", "");
             long offset = Long.parseLong(text);
-            boolean isSelected = arrivalMs <= selection.arrivedUntilMs()
-                    && selection.content().matches(record);
-            Set<ByteString> matching =
-                    new HashSet<>(isSelected ? searched.getOrDefault(partition, Set.of()) : Set.of());
+            Set<ByteString> matching = new HashSet<>();
+            if (selection.content().matches(record)) {
+                searched.getOrDefault(partition, List.of()).stream()
+                        .filter(each -> selection.cutoff().in(each).admitsLetter(offset, arrivalMs))
+                        .forEach(each -> matching.add(each.topicId()));
+            }
             erased.getOrDefault(partition, List.of()).stream()
                     .filter(span -> span.offsets.has(offset))
                     .forEach(span -> matching.add(span.topicId));

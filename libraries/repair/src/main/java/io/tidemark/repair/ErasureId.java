@@ -104,7 +104,8 @@ record ErasureId(String id, String check) {
                 .filter(live::contains)
                 .toList();
         if (byChosen.getOrDefault(true, List.of()).isEmpty()) {
-            throw new RepairException("these topics have no erasure " + id + "; 'tidemark topic erasures' lists them");
+            throw new RepairException("these topics have no erasure " + id + "; 'tidemark topic erasures' lists them."
+                    + " If this cluster has failed over without it, erase the records without --repeat");
         } else if (needsAll && !omitted.isEmpty()) {
             throw new RepairException("erasure " + id + " also has topic " + Names.brief(omitted)
                     + ", so nothing was changed; name all its topics");

@@ -108,8 +108,9 @@ public final class ErasurePlan {
                 isOnePartition ? Set.of(named.partitions().get(0).partition()) : Set.of();
         List<Retraction> earlier = repeated == null ? List.of() : repeated.rows(target.admin);
         this.erasedIn = earlier.stream().map(Retraction::getTopicId).collect(Collectors.toSet());
-        this.scope = withRelated(
-                named, earlier.stream().mapToLong(Retraction::getTimeMs).min().orElse(Long.MAX_VALUE));
+        EarlierSearches searches = new EarlierSearches(
+                erasureId, earlier, earlier.isEmpty() ? List.of() : target.retractions.list(erasedIn));
+        this.scope = withRelated(named, searches.cutoff());
         // The search can take long, so a refusal of the topics or the user comes first.
         requireAllowed(earlier);
         this.names = new TopicNames(topics, target.admin.listTopicLifetimes(0).getTopicsList(), formerNames);
@@ -127,7 +128,9 @@ public final class ErasurePlan {
                 || isUnchecked
                 || (repeated == null
                         ? backupRecords > 0 || !findings.unseen.isEmpty()
-                        : repository == null || !erasedIn.containsAll(scope.topicIds()));
+                        : repository == null
+                                || !erasedIn.containsAll(scope.topicIds())
+                                || searches.sawLessThan(findings, chosen(scope)));
         boolean hasLetters = count(foundLetters) > 0;
         if (!needsRows && !hasLetters && erasures().isEmpty()) {
             throw scope.nothingMatches(findings);
@@ -181,7 +184,7 @@ public final class ErasurePlan {
         return topics.stream().filter(topic -> ids.contains(topic.getTopicId())).toList();
     }
 
-    private Scope withRelated(Scope named, long arrivedUntilMs) {
+    private Scope withRelated(Scope named, Cutoff cutoff) {
         List<TransferPartition> partitions = new ArrayList<>(named.partitions());
         RelatedTopics related = new RelatedTopics(topics);
         List<ByteString> links = chosen(named).stream()
@@ -197,7 +200,7 @@ public final class ErasurePlan {
                 unsearched.add("topic " + topic.getName() + " " + ErasureProof.unsearched(topic, erasureId));
             }
         }
-        return new Scope(partitions, named.selection().arrivedUntil(arrivedUntilMs), true);
+        return new Scope(partitions, named.selection().until(cutoff), true);
     }
 
     private Retraction empty(ByteString topicId, String rowId) {
@@ -361,7 +364,7 @@ public final class ErasurePlan {
         }
     }
 
-    /** What it erases, which for a repetition ends at the time of the first erasure. */
+    /** What it erases, which for a repetition ends at the first erasure. */
     public Selection selection() {
         return scope.selection();
     }

@@ -55,6 +55,9 @@ final class LogWalk {
     private long compactingEndOffset;
     private long highWatermark;
     private long expiredEndOffset;
+    /** Of the last batch that it has read; -1 before the first. */
+    private long latestArrivalMs = -1;
+
     private boolean hasHoles;
     private int leaderEpoch;
 
@@ -114,6 +117,9 @@ final class LogWalk {
                 .setStartOffset(logStartOffset > range.startOffset() ? logStartOffset : 0)
                 .setCompactedEndOffset(hasHoles || compactingEndOffset > logStartOffset ? highWatermark : 0)
                 .setExpiredEndOffset(expiredEndOffset);
+        if (latestArrivalMs >= 0) {
+            log.setArrivedUntilMs(latestArrivalMs);
+        }
         return log.getStartOffset() + log.getCompactedEndOffset() == 0
                 ? Optional.empty()
                 : Optional.of(log.setPartition(partition.partition())
@@ -154,6 +160,7 @@ final class LogWalk {
                 compactingEndOffset, info.hasCompactingEndOffset() ? info.getCompactingEndOffset() : Long.MAX_VALUE);
         endOffset = endOffset == CURRENT_END ? result.highWatermark() : endOffset;
         List<LogBatch> batches = LogBatch.of(result);
+        batches.forEach(batch -> latestArrivalMs = Math.max(latestArrivalMs, batch.arrivalMs()));
         if (state != State.SEARCHING || findsStart(batches, result.lastStableOffset(), info.getMayEndInTransaction())) {
             offset = result.next().offset();
             state = visit(batches) ? stateAfter(result) : State.DONE;

@@ -21,7 +21,7 @@ import org.roaringbitmap.longlong.Roaring64NavigableMap;
  * @param producerIds empty for all; -1 stands for writes without idempotence
  * @param skipped records that are not selected after all
  * @param searchedEnds where the search for keys has ended in compacted partitions. A later record would be hidden, but not reverted.
- * @param arrivedUntilMs a repeated erasure leaves out the records that have arrived after the first
+ * @param cutoff a repeated erasure leaves out the records that were written after the first
  * @param offsets those that the content lists and that are skipped; {@link #in} sets them
  */
 public record Selection(
@@ -33,19 +33,19 @@ public record Selection(
         Content content,
         ListedRecords skipped,
         Map<TopicPartition, Long> searchedEnds,
-        long arrivedUntilMs,
+        Cutoff cutoff,
         LongPredicate offsets) {
     private static final long OPEN = Long.MAX_VALUE;
     private static final ListedRecords NONE = new ListedRecords();
     private static final LongPredicate ANY_OFFSET = Selection::isOffset;
 
     public static Selection ofTimes(long fromMs, long toMs, Set<Long> producerIds) {
-        return new Selection(fromMs, toMs, 0, OPEN, producerIds, Content.ANY, NONE, Map.of(), OPEN, ANY_OFFSET);
+        return new Selection(fromMs, toMs, 0, OPEN, producerIds, Content.ANY, NONE, Map.of(), Cutoff.NONE, ANY_OFFSET);
     }
 
     public static Selection ofOffsets(long startOffset, long endOffset, Set<Long> producerIds) {
         return new Selection(
-                0, OPEN, startOffset, endOffset, producerIds, Content.ANY, NONE, Map.of(), OPEN, ANY_OFFSET);
+                0, OPEN, startOffset, endOffset, producerIds, Content.ANY, NONE, Map.of(), Cutoff.NONE, ANY_OFFSET);
     }
 
     /** At any time and offset. */
@@ -56,26 +56,17 @@ public record Selection(
     /** Only its records with this content. */
     public Selection with(Content wanted) {
         return new Selection(
-                fromMs,
-                toMs,
-                startOffset,
-                endOffset,
-                producerIds,
-                wanted,
-                skipped,
-                searchedEnds,
-                arrivedUntilMs,
-                offsets);
+                fromMs, toMs, startOffset, endOffset, producerIds, wanted, skipped, searchedEnds, cutoff, offsets);
     }
 
-    Selection arrivedUntil(long timeMs) {
+    Selection until(Cutoff first) {
         return new Selection(
-                fromMs, toMs, startOffset, endOffset, producerIds, content, skipped, searchedEnds, timeMs, offsets);
+                fromMs, toMs, startOffset, endOffset, producerIds, content, skipped, searchedEnds, first, offsets);
     }
 
     Selection without(ListedRecords records, Map<TopicPartition, Long> ends) {
         return new Selection(
-                fromMs, toMs, startOffset, endOffset, producerIds, content, records, ends, arrivedUntilMs, offsets);
+                fromMs, toMs, startOffset, endOffset, producerIds, content, records, ends, cutoff, offsets);
     }
 
     /** The selection in one partition. Only such a one can judge records. */
@@ -93,7 +84,7 @@ public record Selection(
                     content,
                     skipped,
                     searchedEnds,
-                    arrivedUntilMs,
+                    cutoff.in(partition),
                     offset -> offset < searchedEnd && (left.isEmpty() || !left.contains(offset)));
         }
         Roaring64NavigableMap own = listed.of(partition.byName());
@@ -108,7 +99,7 @@ public record Selection(
                 content,
                 skipped,
                 searchedEnds,
-                arrivedUntilMs,
+                cutoff.in(partition),
                 offset -> offset < searchedEnd && own.contains(offset) && !left.contains(offset));
     }
 
@@ -137,14 +128,13 @@ public record Selection(
         return content.matches(record) && (hasArrived(batch) || repeatsEarlierWrite(batch, record));
     }
 
-    /** An import may have raised an approximate time. */
     private boolean hasArrived(LogBatch batch) {
-        return batch.arrivalMs() <= arrivedUntilMs || !batch.isExact();
+        return cutoff.admits(batch.baseOffset(), batch.arrivalMs(), batch.isExact());
     }
 
     private boolean repeatsEarlierWrite(LogBatch batch, RecordView record) {
-        long writtenMs = RevertMark.of(batch, record).origin().timeMs();
-        return writtenMs >= 0 && writtenMs <= arrivedUntilMs;
+        RevertMark.Origin write = RevertMark.of(batch, record).origin();
+        return write.timeMs() >= 0 && cutoff.admits(write.offset(), write.timeMs(), true);
     }
 
     /** The batch's selected offsets, in order. */
@@ -229,8 +219,8 @@ public record Selection(
         } else if (endOffset != OPEN) {
             parts.add("at offsets " + startOffset + "-" + (endOffset - 1));
         }
-        if (arrivedUntilMs != OPEN) {
-            parts.add("that arrived until " + Times.format(arrivedUntilMs));
+        if (cutoff.timeMs() != OPEN) {
+            parts.add("from before the erasure of " + Times.format(cutoff.timeMs()));
         }
         return String.join(" ", parts);
     }
