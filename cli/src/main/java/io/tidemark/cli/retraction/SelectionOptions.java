@@ -86,7 +86,8 @@ final class SelectionOptions {
 
     @Option(
             names = "--allow-partial-transactions",
-            description = "Proceed although a transaction may have records outside the selection, or is still open.")
+            description =
+                    "Proceed although a transaction may have records outside the selection, or is still open. An erasure never passes an open one.")
     private boolean allowsPartial;
 
     Selection parse(long nowMs) {

@@ -2,12 +2,14 @@
 package io.tidemark.cli.tier;
 
 import static io.tidemark.cli.tier.ErasureSteps.YES;
+import static io.tidemark.cli.tier.ErasureSteps.bytes;
 import static io.tidemark.cli.tier.ErasureSteps.erase;
 import static io.tidemark.cli.tier.ErasureSteps.mirror;
 import static io.tidemark.cli.tier.ErasureSteps.standby;
 import static io.tidemark.cli.tier.ErasureSteps.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.client.Header;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,6 +83,43 @@ class RepeatedErasureTest {
             assertThat(SECRET.filesUnder(repository)).isEmpty();
             assertThat(standby.run(0, "consume t" + repo())).contains("v-returned");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aRestoredTopicKeepsTheLaterRecordsAndLettersAtOffsetsThatAnEmptyLogHadDeleted() {
+        try (Site site = new Site(null)) {
+            site.run(0, "topic create t --partitions 1");
+            write(site, "t", "ann", "v-secret");
+            long beforeMs = System.currentTimeMillis();
+            site.run(0, "backup run --topic t" + repo());
+            write(site, "t", "bob", "v-dropped");
+            site.run(0, "backup run --topic t" + repo());
+            site.run(0, "topic trim t --before 2 --yes");
+            String id = erase(site, "--key ann");
+            site.run(0, "backup run --topic t" + repo());
+            site.run("backup restore --topic t --rename t=r --yes --to-time " + beforeMs + repo());
+            site.run(0, "topic release r --yes");
+            write(site, "r", "ann", "v-returned");
+            site.run(0, "topic create r.share-dlq --partitions 1");
+            write(
+                    site,
+                    "r.share-dlq",
+                    "ann",
+                    "v-returned",
+                    origin("topic", "r"),
+                    origin("partition", "0"),
+                    origin("offset", "1"));
+
+            site.run("topic erase t --key ann --repeat " + id + repo() + YES);
+
+            assertThat(site.run(0, "consume r")).contains("v-returned").doesNotContain("v-secret");
+            assertThat(site.run(0, "consume r.share-dlq")).contains("v-returned");
+        }
+    }
+
+    private static Header origin(String name, String value) {
+        return new Header("__dlq.errors." + name, bytes(value));
     }
 
     @Test

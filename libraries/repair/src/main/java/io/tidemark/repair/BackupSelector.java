@@ -12,6 +12,7 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.RelatedTopics;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -30,7 +31,9 @@ final class BackupSelector implements Prune.Selector {
     private final Set<String> names;
     private final Set<Integer> partitions;
     private final DeadLetterSearch letters;
-    private final Map<ByteString, Selection> byTopic = new HashMap<>();
+    private final Map<ByteString, TopicDescription> live;
+    private final Map<ByteString, List<Retraction>> storedRows = new HashMap<>();
+    private final Map<ByteString, Cutoff> cutoffs = new HashMap<>();
     private final Map<Integer, Selection> byTimeline = new HashMap<>();
     private final Set<Integer> letterTimelines = new HashSet<>();
     private String erasureId = "";
@@ -41,12 +44,14 @@ final class BackupSelector implements Prune.Selector {
      */
     BackupSelector(
             Scope scope,
+            List<TopicDescription> chosen,
             List<Retraction> rows,
             Set<ByteString> lineage,
             Set<Integer> partitions,
             DeadLetterSearch letters) {
         this.letters = letters;
         this.scope = scope;
+        this.live = chosen.stream().collect(Collectors.toMap(TopicDescription::getTopicId, topic -> topic));
         this.rows = rows;
         this.lineage = lineage;
         this.partitions = partitions;
@@ -86,11 +91,27 @@ final class BackupSelector implements Prune.Selector {
         if (!isChosen || !(partitions.isEmpty() || partitions.contains(timeline.partition()))) {
             return letterTimelines.contains(timeline.id());
         }
+        List<Retraction> stored = storedRows.computeIfAbsent(topicId, id -> new StoredRetractions(topic).erasures());
         // Only the repository still has the rows of a purged topic.
-        Selection own = byTopic.computeIfAbsent(topicId, id -> scope.selection()
-                .until(scope.selection().cutoff().with(id, new StoredRetractions(topic).erasures())));
-        byTimeline.put(timeline.id(), own.in(new TransferPartition(topic.name(), topicId, timeline.partition())));
+        Cutoff cutoff = cutoffs.computeIfAbsent(
+                topicId, id -> scope.selection().cutoff().with(id, stored));
+        boolean isSearchedLog =
+                isLatest && stored.stream().anyMatch(cutoff::isFirst) && !mayHaveForked(topicId, timeline);
+        byTimeline.put(
+                timeline.id(),
+                scope.selection()
+                        .until(isSearchedLog ? cutoff : cutoff.inOtherHistory())
+                        .in(new TransferPartition(topic.name(), topicId, timeline.partition())));
         return true;
+    }
+
+    /** A backup can store an erasure before it has noticed an unclean election. */
+    private boolean mayHaveForked(ByteString topicId, Timeline timeline) {
+        TopicDescription topic = live.get(topicId);
+        return topic == null
+                || timeline.partition() >= topic.getPartitionsCount()
+                || timeline.resume().leaderEpoch()
+                        < topic.getPartitions(timeline.partition()).getLastUncleanLeaderEpoch();
     }
 
     @Override
@@ -102,7 +123,7 @@ final class BackupSelector implements Prune.Selector {
         Set<Long> ofLetters = new HashSet<>();
         if (letterTimelines.contains(timeline.id())) {
             for (RecordView record : batch.records()) {
-                if (letters.isOfErased(record, stored.arrivalMs())) {
+                if (letters.isOfErased(record, batch)) {
                     ofLetters.add(record.offset());
                 }
             }

@@ -8,6 +8,7 @@ import io.tidemark.v1.SearchedPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,24 +16,25 @@ import org.jspecify.annotations.Nullable;
  * has the controller's clock, a record has its leader's, and an import may have raised that. Pure.
  *
  * @param unseen by topic and partition, what the first search has not seen; lacks the topics that do not have that search
- * @param own the entry of one partition, which {@link #in} sets; null if its topic lacks the search
+ * @param originals the topics that were never a copy, and so have no other history than the searched one
+ * @param partition the one whose records it judges, which {@link #in} sets
  */
 record Cutoff(
         String erasureId,
         long timeMs,
         Map<ByteString, Map<Integer, SearchedPartition>> unseen,
-        @Nullable SearchedPartition own) {
+        Set<ByteString> originals,
+        @Nullable TransferPartition partition) {
     /** For anything but a repetition. */
     static final Cutoff NONE = at("", Long.MAX_VALUE);
 
     static Cutoff at(String erasureId, long timeMs) {
-        return new Cutoff(erasureId, timeMs, Map.of(), null);
+        return new Cutoff(erasureId, timeMs, Map.of(), Set.of(), null);
     }
 
     /** With the first search, if it is among these rows of a topic. A repetition's search may have missed later records too. */
     Cutoff with(ByteString topicId, List<Retraction> rows) {
-        List<Retraction> first =
-                rows.stream().filter(row -> row.getId().equals(erasureId)).toList();
+        List<Retraction> first = rows.stream().filter(this::isFirst).toList();
         if (first.isEmpty()) {
             return this;
         }
@@ -40,39 +42,38 @@ record Cutoff(
         first.forEach(row -> row.getSearch().getPartitionsList().forEach(log -> logs.put(log.getPartition(), log)));
         Map<ByteString, Map<Integer, SearchedPartition>> all = new HashMap<>(unseen);
         all.put(topicId, logs);
-        return new Cutoff(erasureId, timeMs, all, null);
+        return new Cutoff(erasureId, timeMs, all, originals, partition);
     }
 
-    /** The cutoff in one partition. Only such a one can judge records. */
-    Cutoff in(TransferPartition partition) {
-        Map<Integer, SearchedPartition> logs = unseen.get(partition.topicId());
-        return new Cutoff(
-                erasureId,
-                timeMs,
-                unseen,
-                logs == null ? null : logs.getOrDefault(partition.partition(), SearchedPartition.getDefaultInstance()));
+    boolean isFirst(Retraction row) {
+        return row.getId().equals(erasureId);
     }
 
-    /**
-     * Whether a record may have preceded the erasure. At the offsets that the first search has seen, the erasure names its records itself.
-     * At the others, an exact time shows whether a fork has reused the offset.
-     */
+    Cutoff withOriginals(Set<ByteString> topicIds) {
+        return new Cutoff(erasureId, timeMs, unseen, topicIds, partition);
+    }
+
+    /** For records that the searched log may never have had, whatever their offsets. */
+    Cutoff inOtherHistory() {
+        return withOriginals(Set.of());
+    }
+
+    Cutoff in(TransferPartition judged) {
+        return new Cutoff(erasureId, timeMs, unseen, originals, judged);
+    }
+
+    /** Whether a record that the erasure does not name yet may have preceded it. */
     boolean admits(long offset, long arrivalMs, boolean isExact) {
-        if (arrivalMs <= timeMs) {
-            return true;
-        } else if (own == null) {
-            return !isExact;
+        Map<Integer, SearchedPartition> logs = partition == null ? null : unseen.get(partition.topicId());
+        if (partition == null || logs == null) {
+            return arrivalMs <= timeMs || !isExact;
         }
-        return isUnseen(offset) && (!isExact || !own.hasArrivedUntilMs() || arrivalMs <= own.getArrivedUntilMs());
-    }
-
-    /** The same for the record that a dead letter names, which is older than the letter. */
-    boolean admitsLetter(long recordOffset, long letterArrivalMs) {
-        return letterArrivalMs <= timeMs || isUnseen(recordOffset);
-    }
-
-    private boolean isUnseen(long offset) {
-        return own != null && offset < unseenEndOffset(own);
+        SearchedPartition log = logs.get(partition.partition());
+        if (log != null && offset < unseenEndOffset(log)) {
+            // A fork may have reused the offset.
+            return arrivalMs <= Math.max(timeMs, log.getArrivedUntilMs()) || !isExact;
+        }
+        return arrivalMs <= timeMs && !originals.contains(partition.topicId());
     }
 
     static long unseenEndOffset(SearchedPartition log) {

@@ -33,6 +33,9 @@ final class DeadLetterSearch {
     private final Map<String, List<TransferPartition>> searched = new HashMap<>();
 
     private final Selection selection;
+    /** A letter can be of a lost record, or of an earlier topic with the same name. */
+    private final Cutoff cutoff;
+
     private final TopicNames names;
     private final Set<ByteString> topicIds;
     private final Map<String, ByteString> idsByName = new HashMap<>();
@@ -47,6 +50,7 @@ final class DeadLetterSearch {
      */
     DeadLetterSearch(List<Retraction> rows, Scope scope, TopicNames names, Set<String> groupTopics) {
         this.selection = scope.selection();
+        this.cutoff = selection.cutoff().inOtherHistory();
         this.names = names;
         this.topicIds = scope.topicIds();
         this.groupTopics = groupTopics;
@@ -101,7 +105,7 @@ final class DeadLetterSearch {
                 partition -> {
                     LogWalk walk = new LogWalk(partition, LogWalk.Range.ofOffsets(0, LogWalk.CURRENT_END), batch -> {
                         for (RecordView record : batch.records()) {
-                            if (isOfErased(record, batch.arrivalMs())) {
+                            if (isOfErased(record, batch)) {
                                 letters.add(partition.byName(), record.offset());
                             }
                         }
@@ -121,7 +125,7 @@ final class DeadLetterSearch {
     }
 
     /** A letter of a letter has these headers twice. */
-    boolean isOfErased(RecordView record, long arrivalMs) {
+    boolean isOfErased(RecordView record, LogBatch batch) {
         Map<String, String> origin = new HashMap<>();
         for (RecordHeader header : record.headers()) {
             byte[] value = header.value();
@@ -138,13 +142,13 @@ final class DeadLetterSearch {
             Set<ByteString> matching = new HashSet<>();
             if (selection.content().matches(record)) {
                 searched.getOrDefault(partition, List.of()).stream()
-                        .filter(each -> selection.cutoff().in(each).admitsLetter(offset, arrivalMs))
+                        .filter(each -> cutoff.in(each).admits(offset, batch.arrivalMs(), batch.isExact()))
                         .forEach(each -> matching.add(each.topicId()));
             }
             erased.getOrDefault(partition, List.of()).stream()
                     .filter(span -> span.offsets.has(offset))
                     .forEach(span -> matching.add(span.topicId));
-            if (!matching.isEmpty() && isOneOf(matching, origin.getOrDefault("topic", ""), arrivalMs)) {
+            if (!matching.isEmpty() && isOneOf(matching, origin.getOrDefault("topic", ""), batch.arrivalMs())) {
                 return true;
             }
         }

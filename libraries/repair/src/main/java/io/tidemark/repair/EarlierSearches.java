@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.SearchedPartition;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.RelatedTopics;
 import io.tidemark.wire.RetractedSpans;
 import io.tidemark.wire.TopicStates;
 import java.util.Comparator;
@@ -32,8 +33,11 @@ final class EarlierSearches {
                 .collect(Collectors.groupingBy(Retraction::getTopicId));
     }
 
-    Cutoff cutoff() {
-        Cutoff cutoff = byTime;
+    Cutoff cutoff(List<TopicDescription> topics) {
+        Cutoff cutoff = byTime.withOriginals(topics.stream()
+                .filter(topic -> RelatedTopics.lineage(topic).size() == 1)
+                .map(TopicDescription::getTopicId)
+                .collect(Collectors.toSet()));
         for (Map.Entry<ByteString, List<Retraction>> topic : byTopic.entrySet()) {
             cutoff = cutoff.with(topic.getKey(), topic.getValue());
         }

@@ -110,7 +110,7 @@ public final class ErasurePlan {
         this.erasedIn = earlier.stream().map(Retraction::getTopicId).collect(Collectors.toSet());
         EarlierSearches searches = new EarlierSearches(
                 erasureId, earlier, earlier.isEmpty() ? List.of() : target.retractions.list(erasedIn));
-        this.scope = withRelated(named, searches.cutoff());
+        this.scope = withRelated(named, searches.cutoff(topics));
         // The search can take long, so a refusal of the topics or the user comes first.
         requireAllowed(earlier);
         this.names = new TopicNames(topics, target.admin.listTopicLifetimes(0).getTopicsList(), formerNames);
@@ -341,7 +341,7 @@ public final class ErasurePlan {
                         RelatedTopics.deleted(formerTopics, chosen(scope)).stream()
                                 .map(TopicDescription::getTopicId))
                 .collect(Collectors.toSet());
-        return new BackupSelector(scope, known, lineage, partitionNumbers, letterSearch);
+        return new BackupSelector(scope, chosen(scope), known, lineage, partitionNumbers, letterSearch);
     }
 
     private DeadLetterSearch letterSearch(List<Retraction> planned) {

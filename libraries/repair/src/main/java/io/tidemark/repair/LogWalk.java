@@ -55,8 +55,8 @@ final class LogWalk {
     private long compactingEndOffset;
     private long highWatermark;
     private long expiredEndOffset;
-    /** Of the last batch that it has read; -1 before the first. */
-    private long latestArrivalMs = -1;
+    /** The latest time that the leader has shown, by a batch or a promise. */
+    private long latestArrivalMs;
 
     private boolean hasHoles;
     private int leaderEpoch;
@@ -116,10 +116,8 @@ final class LogWalk {
         SearchedPartition.Builder log = SearchedPartition.newBuilder()
                 .setStartOffset(logStartOffset > range.startOffset() ? logStartOffset : 0)
                 .setCompactedEndOffset(hasHoles || compactingEndOffset > logStartOffset ? highWatermark : 0)
-                .setExpiredEndOffset(expiredEndOffset);
-        if (latestArrivalMs >= 0) {
-            log.setArrivedUntilMs(latestArrivalMs);
-        }
+                .setExpiredEndOffset(expiredEndOffset)
+                .setArrivedUntilMs(latestArrivalMs);
         return log.getStartOffset() + log.getCompactedEndOffset() == 0
                 ? Optional.empty()
                 : Optional.of(log.setPartition(partition.partition())
@@ -160,6 +158,7 @@ final class LogWalk {
                 compactingEndOffset, info.hasCompactingEndOffset() ? info.getCompactingEndOffset() : Long.MAX_VALUE);
         endOffset = endOffset == CURRENT_END ? result.highWatermark() : endOffset;
         List<LogBatch> batches = LogBatch.of(result);
+        latestArrivalMs = Math.max(latestArrivalMs, result.completeUntilMs());
         batches.forEach(batch -> latestArrivalMs = Math.max(latestArrivalMs, batch.arrivalMs()));
         if (state != State.SEARCHING || findsStart(batches, result.lastStableOffset(), info.getMayEndInTransaction())) {
             offset = result.next().offset();

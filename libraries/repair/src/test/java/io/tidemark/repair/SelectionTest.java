@@ -29,11 +29,15 @@ class SelectionTest {
     }
 
     private long[] selectedAfter(String rowId, SearchedPartition.Builder unseen) {
+        return selected(OF_KEY.until(after(rowId, unseen)));
+    }
+
+    private static Cutoff after(String rowId, SearchedPartition.Builder unseen) {
         Retraction row = Retraction.newBuilder()
                 .setId(rowId)
                 .setSearch(ErasureSearch.newBuilder().addPartitions(unseen))
                 .build();
-        return selected(OF_KEY.until(AT_10.with(FakeLog.PARTITION.topicId(), List.of(row))));
+        return AT_10.with(FakeLog.PARTITION.topicId(), List.of(row));
     }
 
     private static SearchedPartition.Builder deletedBelow(long offset) {
@@ -60,7 +64,16 @@ class SelectionTest {
 
         assertThat(selectedAfter("first", deletedBelow(1).setArrivedUntilMs(600)))
                 .containsExactly(0);
-        assertThat(selectedAfter("first", deletedBelow(1))).containsExactly(0);
+    }
+
+    @Test
+    void theSearchedLogKeepsALaterRecordWhoseLeadersClockWasBehind() {
+        log.write(1, 5, "a=1");
+        log.write(1, 6, "a=2");
+        Cutoff inOriginal = after("first", deletedBelow(1)).withOriginals(Set.of(FakeLog.PARTITION.topicId()));
+
+        assertThat(selected(OF_KEY.until(inOriginal))).containsExactly(0);
+        assertThat(selected(OF_KEY.until(inOriginal.inOtherHistory()))).containsExactly(0, 1);
     }
 
     @Test
@@ -69,6 +82,7 @@ class SelectionTest {
         log.write(1, 11, "a=2");
 
         assertThat(selectedAfter("first", deletedBelow(5).setArrivedUntilMs(9))).containsExactly(0);
+        assertThat(selectedAfter("first", deletedBelow(5))).containsExactly(0);
     }
 
     @Test
