@@ -187,9 +187,10 @@ class DeadLetterCopiesTest {
     }
 
     private static void assertLettersWaitUntilConfirmed(SecuredSite site) {
+        // The end lies beyond the skipped offsets, and the lag is that of both jobs.
         assertThat(site.admin("group describe workers"))
                 .contains("copied from another cluster")
-                .containsPattern("jobs-0 +0 +2 ");
+                .containsPattern("jobs-0 +0 +\\d+ +2 ");
         assertThat(site.admin("consume dlq.jobs")).doesNotContain("a\nb\n");
         site.admin("group alter workers --set " + TOPIC + "=dlq.jobs");
         site.await("consume dlq.jobs", text -> text.contains("a\nb\n"));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * has the controller's clock, a record has its leader's, and an import may have raised that. Pure.
  *
  * @param unseen by topic and partition, what the first search has not seen; lacks the topics that do not have that search
- * @param originals the topics that were never a copy, and so have no other history than the searched one
+ * @param originals the searched topics that were never a copy, and so have no other history
  * @param partition the one whose records it judges, which {@link #in} sets
  */
 record Cutoff(

@@ -37,6 +37,8 @@ final class EarlierSearches {
         Cutoff cutoff = byTime.withOriginals(topics.stream()
                 .filter(topic -> RelatedTopics.lineage(topic).size() == 1)
                 .map(TopicDescription::getTopicId)
+                .filter(topicId ->
+                        byTopic.getOrDefault(topicId, List.of()).stream().anyMatch(byTime::isFirst))
                 .collect(Collectors.toSet()));
         for (Map.Entry<ByteString, List<Retraction>> topic : byTopic.entrySet()) {
             cutoff = cutoff.with(topic.getKey(), topic.getValue());
