@@ -38,6 +38,7 @@ final class ClassicConsumer {
 
     /** What it reads; nothing from its removal until its next assignment. Call it after every change of the group. */
     Set<PartitionKey> reading() {
+        wasRemoved |= rig.takeReadmission(memberId);
         wasRemoved |= !rig.group().members().containsKey(memberId)
                 && !rig.group().classic().members().containsKey(memberId);
         return wasRemoved ? Set.of() : owned;

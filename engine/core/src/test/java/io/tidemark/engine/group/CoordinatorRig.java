@@ -7,9 +7,11 @@ import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ final class CoordinatorRig {
     final GroupBudget budget;
     final GroupSettings settings;
     private final Map<Long, CompletableFuture<GroupReply>> replies = new HashMap<>();
+    private final Set<String> readmitted = new HashSet<>();
     private GroupTopics topics =
             new TestTopics().with("a", 6).with("wide", 2_000).build();
     private GroupCoordinator coordinator;
@@ -84,8 +87,22 @@ final class CoordinatorRig {
         }
     }
 
+    /** Whether, since the last call, a batch has removed a member of a KIP-848 group and admitted it again. No state of the log shows that. */
+    boolean takeReadmission(String memberId) {
+        return readmitted.remove(memberId);
+    }
+
     private void store() {
+        Set<String> removed = new HashSet<>();
         for (GroupRecord record : inFlight) {
+            if (record instanceof GroupRecord.Subscription it && it.value() == null) {
+                removed.add(it.memberId());
+            } else if (record instanceof GroupRecord.Subscription it && removed.remove(it.memberId())) {
+                readmitted.add(it.memberId());
+            } else if (record instanceof ClassicRecord.Joined it) {
+                // It only changes the protocol.
+                removed.remove(it.memberId());
+            }
             log = log.with(Objects.requireNonNull(
                     GroupRecordCodec.decode(GroupRecordCodec.key(record), GroupRecordCodec.value(record))));
         }

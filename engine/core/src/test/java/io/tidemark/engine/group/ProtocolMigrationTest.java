@@ -75,6 +75,26 @@ class ProtocolMigrationTest {
     }
 
     @Test
+    void onlyARemovalExcusesAMemberThatOneBatchDropsAndAdmitsAgain() {
+        Joined old = classicOwnerOfAll();
+        consumer(0);
+
+        inOneBatch(old, heartbeat(-1), heartbeat(0));
+        assertThat(rig.takeReadmission("old")).isFalse();
+
+        inOneBatch(
+                old, new KafkaGroupRequest.RemoveMembers("g", List.of(new Identity("old", "", -1))), join("old", ALL));
+        assertThat(rig.takeReadmission("old")).isTrue();
+    }
+
+    /** They wait for an offset commit that is in flight. */
+    private void inOneBatch(Joined committer, GroupRequest first, GroupRequest second) {
+        var unused = List.of(rig.submit(commit(identity(committer), 5)), rig.submit(first));
+        assertThat(rig.await(rig.submit(second))).isNotInstanceOf(GroupReply.Failed.class);
+        assertThat(rig.group().members()).containsKeys("old", "new");
+    }
+
+    @Test
     void aWaitingJoinGetsRebalanceInProgressWhenTheGroupChangesProtocol() {
         classicOwnerOfAll();
         CompletableFuture<GroupReply> waiting = rig.submit(firstJoin("second"));
