@@ -117,7 +117,7 @@ class TierChangesTest {
         assertThat(site.run(1, "topic alter users --set remote.storage.enable=true"))
                 .contains("compact");
 
-        site.run(0, "topic alter users --set cleanup.policy=delete");
+        site.run(0, "topic alter users --set cleanup.policy=delete --yes");
         site.run(0, "topic alter users --set remote.storage.enable=true --set local.retention.bytes=65536");
 
         site.awaitRemote("users", 0, 70);

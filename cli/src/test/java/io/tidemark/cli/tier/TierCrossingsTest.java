@@ -110,13 +110,14 @@ class TierCrossingsTest {
 
     @Test
     void aSlowStoreDoesNotHoldUpTheOtherPartitionsOfAShareConsumer() {
-        try (Site site = new Site(
-                store, EmbeddedCluster.builder().nodes(1).set("remote.log.manager.fetch.max.bytes.per.second", "1"))) {
+        try (Site site = new Site(store)) {
             site.run(0, "topic create cold --partitions 1" + Site.TIERED);
             site.run(0, "topic create hot --partitions 1");
             site.write("cold", "a", 40);
             site.write("hot", "b", 100);
             site.awaitRemote("cold", 0, 20);
+            // Not earlier, because the broker reads each object back before it deletes the records.
+            site.run(0, "config set remote.log.manager.fetch.max.bytes.per.second=1");
 
             assertThat(work(site, List.of("cold", "hot"), 100)).allMatch(job -> job.startsWith("hot"));
         }
