@@ -113,8 +113,17 @@ class OneFullBrokerTest {
     }
 
     private static void createTopic(EmbeddedCluster cluster) throws Exception {
+        // Only such a topic takes writes with acks=1 that its full follower lacks.
         NewTopic topic = new NewTopic(TOPIC, Map.of(0, List.of(1, 2)))
-                .configs(Map.of("min.insync.replicas", "2", "retention.bytes", "4000000", "segment.bytes", "1048576"));
+                .configs(Map.of(
+                        "durability",
+                        "replicated",
+                        "min.insync.replicas",
+                        "2",
+                        "retention.bytes",
+                        "4000000",
+                        "segment.bytes",
+                        "1048576"));
         try (var kafka = kafka(cluster)) {
             kafka.createTopics(Set.of(topic)).all().get();
         }

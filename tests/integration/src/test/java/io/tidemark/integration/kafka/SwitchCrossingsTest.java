@@ -72,8 +72,13 @@ class SwitchCrossingsTest {
             }
         }
 
-        long committed(String group) {
-            return groups.describeGroup(group).getOffsets(0).getOffset();
+        /** Of the group that has the topic's name. After a failback, it also has an offset in the diverged topic. */
+        long committed(String topic) {
+            return groups.describeGroup(topic).getOffsetsList().stream()
+                    .filter(offset -> offset.getTopic().equals(topic))
+                    .mapToLong(offset -> offset.getOffset())
+                    .findAny()
+                    .orElse(-1);
         }
 
         void awaitCopied(String link, long endOffset) {
