@@ -30,7 +30,14 @@ public final class SwitchMutants {
                         "switch-failback-keeps-the-offsets",
                         GUARD,
                         List.of(new Site(
-                                "io.tidemark.engine.group.OffsetChanges", "clampToForks", new Change.Returns(null)))));
+                                "io.tidemark.engine.group.OffsetChanges", "clampToForks", new Change.Returns(null)))),
+                new Mutant(
+                        "switch-offset-overshoots-the-gap",
+                        GUARD,
+                        List.of(new Site(
+                                "io.tidemark.wire.OffsetGaps",
+                                "after",
+                                new Change.CallsInstead("getEndOffset", LongerGaps.class.getName())))));
     }
 
     private static Change denies(String callee) {

@@ -31,7 +31,8 @@ class SwitchMutantsTest {
             Map.entry("switch-watch-sees-no-writer", "6 S5"),
             Map.entry("switch-reversal-left-out", "0 S5"),
             Map.entry("switch-failback-drops-the-tail", "5 S2"),
-            Map.entry("switch-failback-keeps-the-offsets", "5 S3"));
+            Map.entry("switch-failback-keeps-the-offsets", "5 S4"),
+            Map.entry("switch-offset-overshoots-the-gap", "5 S3"));
 
     static Stream<Mutant> mutants() {
         return SwitchMutants.all().stream();
