@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Cases for promtool, with the shipped durations. RuleCasesTest runs them.
-rule_files: [../../../../packaging/prometheus/tidemark-rules.yml]
+rule_files: [../../../../../packaging/prometheus/tidemark-rules.yml]
 tests:
   - name: a job is overdue after its limit or if it has never run, and not after a success
     interval: 1m

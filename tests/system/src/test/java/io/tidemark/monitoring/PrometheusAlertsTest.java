@@ -180,7 +180,9 @@ class PrometheusAlertsTest {
             cluster.setSeams(leader, SeamSettings.NONE);
 
             prometheus.awaitFiring("ArrivalTimesAhead");
-            prometheus.await("tidemark_group_lag_records{topic='jumped'} == 1 unless tidemark_group_lag_seconds");
+            // The record's time lies ahead, so its age counts from the first scrape.
+            prometheus.await(
+                    "tidemark_group_lag_records{topic='jumped'} == 1 and (tidemark_group_lag_seconds > 0 < 3600)");
             prometheus.await("tidemark_group_lag_seconds{topic='untouched'} < 3600");
 
             prometheus.dropTargets();
