@@ -119,7 +119,10 @@ final class AllBudgets implements AutoCloseable {
                 .forEach(name -> await("the pool " + name + " drains", () -> pool("used", name) < 64 << 10));
         pressures.groups().forEach(group -> await("the groups are deleted", delete(group)));
         try (Admin admin = Admin.create(target.config())) {
-            admin.deleteTopic(topics.producers());
+            // A topic that is only deleted keeps its producers.
+            admin.listTopics().stream()
+                    .filter(topic -> topic.getName().equals(topics.producers()))
+                    .forEach(admin::purgeTopic);
         }
         // Transactional ids stay until they expire, and members until their sessions do.
         await("the common pool drains", () -> pool("used", "common") < pool("capacity", "common") / 2);
