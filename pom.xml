@@ -233,6 +233,7 @@
             <includeProvidedScope>false</includeProvidedScope>
             <includeLicenseText>true</includeLicenseText>
             <skipAttach>true</skipAttach>
+            <skipNotDeployed>false</skipNotDeployed>
             <skip>${archive.skip}</skip>
           </configuration>
           <executions><execution><phase>prepare-package</phase><goals><goal>makeBom</goal></goals></execution></executions>
